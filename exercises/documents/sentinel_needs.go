@@ -52,8 +52,8 @@ func needStartableSentinels(_ context.Context, r *kit.Run) error {
 			}
 		}
 		if monitors > 1 {
-			return kit.Unmetf("%s can't start with two lines that monitor mymaster. To delete one, press o and then e",
-				"%s 的配置里有两行监控 mymaster，无法启动。要删除一行，请按 o，再按 e", s.ID())
+			return kit.Unmetf("%s can't start with two lines that monitor mymaster. To delete one, press /o and then e",
+				"%s 的配置里有两行监控 mymaster，无法启动。要删除一行，请按 /o，再按 e", s.ID())
 		}
 	}
 	return nil

@@ -301,8 +301,12 @@ func (m *Model) forwardToPage(msg tea.Msg) tea.Cmd {
 
 // closePage closes the top page. In the list it selects the lesson at, if set.
 func (m *Model) closePage(at string) {
-	if m.lesson == nil && m.modePrompt == nil {
-		m.handout, m.recap = nil, nil
+	switch {
+	case m.lesson != nil || m.modePrompt != nil:
+	case m.recap != nil:
+		m.recap = nil
+	default:
+		m.handout = nil
 	}
 	m.recordCheckpointedSteps()
 	if m.common.Walk.IsOnRoute() {
@@ -355,7 +359,7 @@ func (m *Model) handleKey(msg tea.KeyMsg) tea.Cmd {
 	case msg.String() == "ctrl+c":
 		return m.quit()
 	case m.common.TooSmall():
-		if msg.String() == "q" && (m.lesson == nil || !m.lesson.Typing()) { // q may be part of what the learner types
+		if msg.String() == "q" && m.lesson == nil { // in a lesson, letters are text
 			return m.quit()
 		}
 		return nil

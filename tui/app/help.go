@@ -42,13 +42,7 @@ func (m *Model) helpView() []string {
 		lines = m.helpSection(i18n.HelpCurriculumHeading.In(lang), m.lessonList.Keys())
 	default:
 		end = i18n.HelpShowSymbolsHint.In(lang)
-		left := m.helpSection(m.lesson.Keys())
-		right := m.helpSection(i18n.HelpConsoleHeading.In(lang), page.ConsoleKeys())
-		if room := c.Height - 4; len(left) > room { // the keys go on in the right column
-			left, right = left[:room], slices.Concat(left[room:], right)
-		}
-		left = widget.FitBlock(left, widget.MaxWidth(left)+1, max(len(left), len(right)))
-		lines = append(widget.JoinSideBySide(left, right), "")
+		lines = append(m.helpSection(i18n.HelpPromptHeading.In(lang), page.PromptKeys()), "")
 		lines = append(lines, widget.WrapLines(i18n.HelpAtNodeSyntax.In(lang), 72)...)
 	}
 	lines = append(lines, "", c.Theme.Faint.Render(end))

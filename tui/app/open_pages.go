@@ -14,7 +14,6 @@ import (
 	"redislab/tui/page"
 	"redislab/tui/page/follow"
 	"redislab/tui/page/lesson"
-	"redislab/tui/page/recap"
 	"redislab/tui/page/welcome"
 	"redislab/tui/state"
 )
@@ -89,10 +88,13 @@ func stepIndex(ex kit.Exercise, name string) int {
 // nextLessonID returns the ID of the lesson after the open one, or "" if there is none. On the first path it skips finished lessons,
 // unless the learner is repeating lessons, and at the path's end it opens the summary.
 func (m *Model) nextLessonID() string {
+	done := m.lesson.LessonID()
 	if m.common.InScene {
+		if done == exercises.TourID {
+			m.openTourRecap(m.lesson.Status().Lesson)
+		}
 		return ""
 	}
-	done := m.lesson.LessonID()
 	id := m.lessonList.NextLessonAfter(done)
 	switch {
 	case m.cfg.HasClassPlan:
@@ -190,10 +192,6 @@ func (m *Model) closeWatch() {
 	m.watch = nil
 }
 
-func (m *Model) openRecap() {
-	m.recap = recap.New(m.common, recap.Course{Path: m.lessonList.PathLessons(), Chapters: m.cfg.Chapters, Progress: m.cfg.Store, CanRun: m.lessonList.CanRun}, m.cfg.SaveSummary)
-}
-
 // partialRunRecorder records a lesson that may have begun at a later step, as a scene or to prove a claim. The last step then finishes the
 // lesson only if all other steps are passed too.
 type partialRunRecorder struct {
@@ -201,12 +199,19 @@ type partialRunRecorder struct {
 	ex kit.Exercise
 }
 
-// Finish records the lesson as finished if every step is passed.
+// Finish records the lesson as finished if every step is passed. A mix of modes counts as watching.
 func (p partialRunRecorder) Finish(id, mode string) error {
-	if slices.ContainsFunc(p.ex.Steps, func(s kit.Step) bool { return !p.Passed(id, mode, s.Name) }) {
-		return nil
+	finishedIn := mode
+	for _, step := range p.ex.Steps {
+		isPassed := func(m kit.Mode) bool { return p.Passed(id, string(m), step.Name) }
+		if !slices.ContainsFunc(kit.Modes(), isPassed) {
+			return nil
+		}
+		if !isPassed(kit.Mode(mode)) {
+			finishedIn = string(kit.Watch)
+		}
 	}
-	return p.Store.Finish(id, mode)
+	return p.Store.Finish(id, finishedIn)
 }
 
 func (m *Model) findLesson(id string) (kit.Exercise, bool) {

@@ -20,7 +20,7 @@ import (
 func (m *Model) openHandout() {
 	chapters := slices.Concat(m.cfg.Chapters, m.cfg.HiddenChapters)
 	h := handout.New(m.common, m.cfg.Claims, chapters, m.lessonList)
-	m.handout = &h
+	m.handout, m.recap = &h, nil
 }
 
 // openSection begins or continues a section. The page has made sure that one of its steps can run.
@@ -91,8 +91,8 @@ func (m *Model) enterLeg(d walkthrough.Document, from walkthrough.Position) kit.
 	return *first.Lesson
 }
 
-// walkOn opens what follows the open leg. Before a lesson that can't run, and at the document's end, it returns to
-// the list of sections and says why.
+// walkOn opens what follows the open leg. Before a lesson that can't run, it returns to the list of sections and says
+// why. At the document's end, the recap opens over that list.
 func (m *Model) walkOn() tea.Cmd {
 	if !m.common.Walk.IsOnRoute() {
 		m.closeLesson()
@@ -111,6 +111,7 @@ func (m *Model) walkOn() tea.Cmd {
 		m.showNotice(fmt.Sprintf(i18n.LessonSkipped.In(lang), skipped.Title.In(lang), m.missingCapabilities(skipped)))
 	default:
 		m.showNotice(i18n.DocumentEnd.In(lang))
+		m.openDocumentRecap(d)
 	}
 	return nil
 }

@@ -49,7 +49,8 @@ func playCommand(root *settings) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "play [TOPOLOGY [NAME=VALUE...] | FILE] [-- COMMAND...]", Short: "Break a running topology and see how a client is affected",
 		Long: "Open a playground: a running topology, and a program that keeps writing to it.\nBreak things, and see how the program is affected.\n\n" +
-			"Press w to save what you did to a file; redislab play FILE replays it. The default topology is sentinel.\n\n" +
+			"Press /w to save what you did to a file; redislab play FILE replays it. " +
+			"The default topology is sentinel.\n\n" +
 			"With a COMMAND, your own program runs in the playground instead, and its output goes to a file.\n" + programHelp + "\n\n" + topologyHelp,
 		Example: "  redislab play\n  redislab play cluster:4,2\n  redislab play sentinel down-after-milliseconds=1500\n  redislab play --backend redis playground-1.txt\n" +
 			"  redislab play cluster -- node worker.js",
@@ -122,7 +123,7 @@ func tourCommand(root *settings) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "tour", Short: "Tour a six-node cluster: hash tags, failover and resharding", Args: noArgs,
 		Long: "Tour a six-node cluster. Follow a key to its slot, use hash tags, kill a master and watch the election, bring the master back,\n" +
-			"and reshard under load.\n\nYou predict, and the lab types the commands. To type them yourself, press m.",
+			"and reshard under load.\n\nYou predict, and then send each command with enter, or type it yourself.",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			s.openLessonID, s.openAsScene, s.lang, s.lessonDirs = exercises.TourID, true, root.lang, root.lessonDirs
 			return openTUI(cmd.Context(), s)

@@ -5,6 +5,7 @@ import (
 
 	"redislab/node/dialog"
 	"redislab/node/resp"
+	"redislab/tui/internal/transcript"
 )
 
 // FormatFor formats the reply to the command args as redis-cli does.
@@ -23,26 +24,8 @@ func formatReply(r resp.Value) string {
 }
 
 func truncateReply(r *resp.Value) {
-	r.Text = r.Text[:min(len(r.Text), maxLineBytes)]
+	r.Text = r.Text[:min(len(r.Text), transcript.MaxLineBytes)]
 	for i := range r.Items {
 		truncateReply(&r.Items[i])
 	}
-}
-
-// printable makes text safe for the screen. It changes line ends to LF and tabs to spaces, and keeps escape sequences in a node's data
-// away from the terminal.
-func printable(s string) string {
-	return strings.Map(func(r rune) rune {
-		switch {
-		case r == '\n':
-			return r
-		case r == '\r':
-			return -1
-		case r == '\t':
-			return ' '
-		case r < ' ' || r == 0x7f || r >= 0x80 && r < 0xa0:
-			return '·'
-		}
-		return r
-	}, strings.ToValidUTF8(s, "·"))
 }

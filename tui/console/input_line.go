@@ -5,6 +5,7 @@ import (
 	"github.com/charmbracelet/bubbles/textinput"
 	"github.com/charmbracelet/lipgloss"
 
+	"redislab/tui/internal/transcript"
 	"redislab/tui/widget"
 )
 
@@ -29,18 +30,13 @@ func (m *Model) SetLine(line string) {
 	m.input.CursorEnd()
 }
 
-// inputView draws the input line in width cells, or hint if it is empty. It changes a copy of the input
-// for this one drawing, because the width depends on the prompt, which differs between nodes.
+// inputView draws the input line in width cells, and hint after the cursor if it is empty. It changes a copy of
+// the input, because the width depends on the prompt, which differs between nodes.
 func (m Model) inputView(t *widget.Theme, width int, hint string) string {
 	in := m.input
-	in.Placeholder, in.PlaceholderStyle = hint, t.Faint
 	in.Cursor.Style = cursorStyle(t)
-	if !m.focused {
-		in.Blur()
-	}
 	if m.Empty() {
-		in.Width = max(1, width)
-		return widget.Truncate(in.View(), width)
+		return widget.Truncate(in.View()+hint, width)
 	}
 	in.Width = max(1, width-3) // leave room for the cursor and for half of a Chinese character at either end
 	at := in.Position()
@@ -62,4 +58,50 @@ func cursorStyle(t *widget.Theme) lipgloss.Style {
 		}
 		return "▏" + cell
 	})
+}
+
+// Prompt returns the text before the input, which shows where the next line goes.
+func (m Model) Prompt() string {
+	if m.Asking() {
+		return "> "
+	}
+	return m.promptOf(m.Target())
+}
+
+// promptOf returns a target's ID with the database and the open transaction, as redis-cli shows them.
+func (m Model) promptOf(t Target) string {
+	if c := m.clients[t.ID]; c != nil && m.busyTargetID != t.ID {
+		return c.promptState.Prompt(t.ID)
+	}
+	return t.ID + "> "
+}
+
+// GhostWidth returns the room for each line of the ghost text, in a view of this width.
+func (m Model) GhostWidth(width int) int { return max(1, width-widget.Width(m.Prompt())-1) }
+
+// View draws the prompt. While it is empty and free, the lines of ghost stand after the cursor.
+func (m Model) View(t *widget.Theme, width int, ghost []string) []string {
+	switch {
+	case !m.Empty():
+		ghost = nil
+	case m.Asking():
+		ghost = []string{t.Faint.Render(m.texts.Answer)}
+	case m.Busy():
+		return []string{t.Faint.Render(widget.Truncate(m.busyText(), width))}
+	}
+	if len(ghost) == 0 {
+		ghost = []string{""}
+	}
+	lines := []string{m.inputView(t, width-widget.Width(m.Prompt()), ghost[0])}
+	return widget.Indent(t.Key.Render(m.Prompt()), append(lines, widget.Indent(" ", ghost[1:])...))
+}
+
+func (m Model) busyText() string {
+	switch {
+	case m.streaming:
+		return m.texts.Streaming
+	case m.foreground != nil:
+		return m.texts.Running + " " + transcript.Printable(m.foreground.openLine)
+	}
+	return m.texts.Waiting
 }

@@ -1,7 +1,6 @@
 package console
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,6 +14,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/say"
+	"redislab/tui/internal/transcript"
 )
 
 const (
@@ -72,7 +72,7 @@ func (j *job) run(ctx context.Context, t Target, words Words) {
 		}
 	}
 	out, err := t.Line(lab.WithTerminal(ctx, lab.Terminal{Node: j.node, Lang: words.Lang, Out: j, Ask: ask}), j.line)
-	msg := DoneMsg{Target: t.ID, Output: out, job: j, command: command{targetID: t.ID, args: strings.Fields(j.line), typed: j.line}}
+	msg := DoneMsg{Target: t.ID, Output: out, job: j, command: command{args: strings.Fields(j.line), typed: j.line}}
 	switch exit := new(lab.ExitError); {
 	case ctx.Err() != nil:
 		msg.Output, msg.GivenUp = words.GivenUp, true
@@ -101,22 +101,11 @@ func (j *job) wait() tea.Msg {
 	}
 }
 
-// watchedPattern matches the lines whose effect is in the picture, which a pager would cover.
+// watchedPattern matches the lines that start a node or change a cluster.
 var watchedPattern = regexp.MustCompile(`redis-(server|sentinel) |--cluster +(create|add-node|del-node|reshard|rebalance|fix)`)
 
 // ChangesTopology reports whether the line was one that starts a node or changes a cluster.
 func (d DoneMsg) ChangesTopology() bool { return watchedPattern.MatchString(d.typed) }
-
-var purposePattern = regexp.MustCompile(`redis-(?:server|sentinel) +(?:(?:\./)?|\S*?([\w$-]+)/)\w+\.conf|--cluster +([\w-]+)`)
-
-// purposeOf returns the node that a line starts or its --cluster command, however the rest is spelled; "" for other lines.
-// A file without a folder belongs to the node at which the line was typed.
-func purposeOf(line, typedAt string) string {
-	if found := purposePattern.FindStringSubmatch(line); found != nil {
-		return cmp.Or(found[1], found[2], typedAt)
-	}
-	return ""
-}
 
 // sendToLab starts a job for a line that was typed at the target with the index at.
 func (m Model) sendToLab(t Target, at int, line string) (Model, tea.Cmd) {
@@ -142,11 +131,11 @@ func (m *Model) printOutput(j *job, isLast bool) {
 	j.unread, j.asks = nil, false
 	j.mu.Unlock()
 	end := strings.LastIndex(text, "\n") + 1
-	if asks || isLast || len(text)-end > maxLineBytes {
+	if asks || isLast || len(text)-end > transcript.MaxLineBytes {
 		end = len(text)
 	}
 	if j.openLine, j.waitsForAnswer = text[end:], j.waitsForAnswer || asks; end > 0 {
-		m.Print(text[:end])
+		m.log.Output(text[:end])
 	}
 }
 
@@ -164,7 +153,7 @@ func (m *Model) serveQuestions() {
 		m.background = slices.Delete(slices.Clone(m.background), i, i+1)
 	}
 	if m.Asking() && len(m.queuedLines) > 0 {
-		m.Print(m.Prompt() + m.queuedLines[0])
+		m.log.Add(transcript.Command{Prompt: m.Prompt(), Line: m.queuedLines[0]})
 		m.foreground.answers <- m.queuedLines[0]
 		m.foreground.waitsForAnswer, m.queuedLines = false, m.queuedLines[1:]
 	}
@@ -183,7 +172,9 @@ func (m *Model) detach() {
 
 // endJob prints the rest of a job's output, and reports whether the job had the prompt.
 func (m *Model) endJob(j *job) bool {
-	if m.printOutput(j, true); j == m.foreground {
+	m.printOutput(j, true)
+	m.log.EndOutput()
+	if j == m.foreground {
 		m.foreground = nil
 		return true
 	}
@@ -199,14 +190,17 @@ func (m *Model) Interrupt() bool {
 		m.detach()
 		return true
 	}
-	return m.Busy() && m.Cancel()
+	return (m.Busy() || len(m.queuedLines) > 0) && m.Cancel()
 }
 
-// Cancel cancels the running command or stream or, on an empty line, the newest one in the background. It returns false if there is none.
+// Cancel cancels the running command or stream. On an empty line, it otherwise drops the lines that wait, or cancels
+// the newest command in the background. It returns false if there is nothing to cancel.
 func (m *Model) Cancel() bool {
 	switch {
 	case m.Busy():
 		m.cancel()
+		m.queuedLines = nil
+	case len(m.queuedLines) > 0 && m.Empty():
 		m.queuedLines = nil
 	case len(m.background) > 0 && m.Empty():
 		m.background[len(m.background)-1].cancel()
@@ -215,3 +209,9 @@ func (m *Model) Cancel() bool {
 	}
 	return true
 }
+
+// HasJobs reports whether a command runs in the background.
+func (m Model) HasJobs() bool { return len(m.background) > 0 }
+
+// ProgramSucceeded reports whether the line ran a program, which ended with status 0.
+func (d DoneMsg) ProgramSucceeded() bool { return d.isPrinted }

@@ -13,7 +13,7 @@ import (
 	"redislab/tui/i18n"
 )
 
-// LeaveMsg reports that "exit" or "quit" was entered outside redis-cli. The page should take the focus from the console.
+// LeaveMsg reports that "exit" or "quit" was entered outside redis-cli.
 type LeaveMsg struct{}
 
 // attachment is what the console was like before a redis-cli line moved its prompt.
@@ -26,8 +26,10 @@ type attachment struct {
 const defaultPort = "6379"
 
 var (
-	// cliPromptPattern matches the prompts of redis-cli and of this console: "127.0.0.1:8001[1](TX)> ", "node-1 127.0.0.1:8001> ", "redis> ".
+	// cliPromptPattern matches the prompts of redis-cli, also after a node's name: "127.0.0.1:8001[1](TX)> ", "redis> ".
 	cliPromptPattern = regexp.MustCompile(`^(?:(?:([\w.-]+) )?((?:\d+\.){3}\d+|localhost|[\w-]+\.lab):(\d+)|redis|not connected)(?:\[\d+\])?(?:\(\w+(?: mode)?\))?>\s*`)
+	// ownPromptPattern matches the prompts in the transcript: "node-1[1](TX)> ".
+	ownPromptPattern = regexp.MustCompile(`^([\w.-]+)(?:\[\d+\])?(?:\(\w+\))?>(?:\s+|$)`)
 	killPattern      = regexp.MustCompile(`^kill\s+(-|\d+(\s|$))`)
 )
 
@@ -53,6 +55,10 @@ func (m Model) readLine(line string) inputLine {
 		}
 		return in
 	}
+	if found := ownPromptPattern.FindStringSubmatch(line); found != nil && m.indexOfTarget(found[1]) >= 0 {
+		in.text = strings.TrimSpace("@" + found[1] + " " + line[len(found[0]):])
+		return in
+	}
 	rest, hasPrompt := lab.CutShellPrompt(line)
 	if !hasPrompt {
 		return in
@@ -71,12 +77,12 @@ func (m Model) readLine(line string) inputLine {
 // withoutReplies returns the lines with a prompt if the first line has one of redis-cli. Such a text is a transcript, and its other lines
 // are replies. An empty line at the end enters the last command.
 func withoutReplies(lines []string) []string {
-	if len(lines) < 2 || !cliPromptPattern.MatchString(lines[0]) {
+	if len(lines) < 2 || !hasNodePrompt(lines[0]) {
 		return lines
 	}
 	hasPrompt := func(line string) bool {
 		_, hasShellPrompt := lab.CutShellPrompt(line)
-		return cliPromptPattern.MatchString(line) || hasShellPrompt && !strings.HasPrefix(line, "#") // INFO has such headings
+		return hasNodePrompt(line) || hasShellPrompt && !strings.HasPrefix(line, "#") // INFO has such headings
 	}
 	commands := slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return !hasPrompt(line) })
 	if !hasPrompt(lines[len(lines)-1]) {
@@ -101,7 +107,7 @@ func isExit(line string) bool {
 	return strings.EqualFold(line, "exit") || strings.EqualFold(line, "quit")
 }
 
-// exit ends the redis-cli that was started here or whose prompt was pasted. If there is none, it leaves the console.
+// exit ends the redis-cli that was started here or whose prompt was pasted. If there is none, it sends a LeaveMsg.
 func (m Model) exit(inCLI bool) (Model, tea.Cmd) {
 	if m.attached == nil && !inCLI && len(m.queuedLines) == 0 {
 		return m, func() tea.Msg { return LeaveMsg{} }
@@ -115,8 +121,25 @@ func (m Model) exit(inCLI bool) (Model, tea.Cmd) {
 	return m, nil
 }
 
-// isForLab reports whether the lab runs a line even if it is typed at a node.
-func isForLab(line string) bool { return lab.IsProgramLine(line) || killPattern.MatchString(line) }
+func hasNodePrompt(line string) bool {
+	return cliPromptPattern.MatchString(line) || ownPromptPattern.MatchString(line)
+}
+
+// isForLab reports whether the lab runs a line even if it is typed at a node: a program, or a complete command of the
+// lab that Redis doesn't have.
+func (m Model) isForLab(line string) bool {
+	if m.labIndex() < 0 {
+		return false
+	}
+	if lab.IsProgramLine(line) || killPattern.MatchString(line) {
+		return true
+	}
+	spec, args := lab.LookupCommand(line)
+	if spec.Name == "" || slices.Contains(m.knownCommands, spec.Name) {
+		return false
+	}
+	return strings.EqualFold(m.workingLabLine(spec, args, ""), strings.Join(strings.Fields(line), " "))
+}
 
 // addrs returns the addresses of the nodes.
 func (m Model) addrs() view.Addrs {

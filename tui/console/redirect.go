@@ -32,10 +32,10 @@ func (m Model) followRedirect(msg DoneMsg) (Model, tea.Cmd) {
 	to, c := *msg.Redirect, msg.command
 	there := slices.IndexFunc(m.targets, func(t Target) bool { return t.isAt(to.To) })
 	if c.redirectCount++; there < 0 || c.redirectCount > dialog.MaxHops {
-		m.Print(msg.Output)
-		return m, nil
+		m.log.Reply(msg.Output)
+		return m.runQueued()
 	}
-	m.Print(dialog.Redirect{Slot: to.Slot, To: to.To}.String())
+	m.log.Reply(dialog.Redirect{Slot: to.Slot, To: to.To}.String())
 	t := m.targets[there]
 	if !c.keepsPrompt {
 		m.targetIndex = there

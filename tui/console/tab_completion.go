@@ -125,13 +125,8 @@ func (m *Model) commandNames(of string) (out []string) {
 	return out
 }
 
-// IsCommand reports whether any command's name begins with prefix, also one for the lab, or redis-cli.
-func (m *Model) IsCommand(prefix string) bool {
-	if m.knownCommands == nil {
-		return false
-	}
-	return slices.ContainsFunc(slices.Concat(m.knownCommands, m.labCompletions(nil, nil), []string{"redis-cli", "cat"}), func(name string) bool { return strings.HasPrefix(name, strings.ToLower(prefix)) })
-}
+// KnowsCommands reports whether Know has been called.
+func (m *Model) KnowsCommands() bool { return m.knownCommands != nil }
 
 // applyCompletion adds the part that all matching words share. If they share no more than was typed, it lists them.
 func (m *Model) applyCompletion(msg completionMsg) {

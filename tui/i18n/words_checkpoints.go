@@ -7,26 +7,24 @@ var (
 	NodesInterrupted = text("The lab wasn't saved at its end. What you did after %s is lost.",
 		"上次结束时没有保存，%s 之后的操作已丢失。")
 	NodesRestored = text("Your nodes and keys are as they were at %s.", "你的节点和键已回到 %s 的状态。")
-	NodesReplayed = text("The lab took your nodes from %s to here. r goes back.",
-		"实验环境用你的节点从%s做到了这里。按 r 可以回退。")
-	NodesNew = text("These are new nodes. Press r to get your earlier ones back.",
-		"这些是新节点。按 r 可以找回之前的节点。")
+	NodesReplayed = text("The lab took your nodes from %s to here. /r goes back.",
+		"实验环境用你的节点从%s做到了这里。按 /r 可以回退。")
+	NodesNew = text("These are new nodes. Press /r to get your earlier ones back.",
+		"这些是新节点。按 /r 可以找回之前的节点。")
 	NodesLost = text("Your last lab wasn't saved, so its keys are lost. These are new nodes.",
 		"上次的实验没有保存，其中的键已丢失。这些是新节点。")
-	NodesRetaken = text("This step can't resume halfway, so you're back at its start. r undoes that.",
-		"这一步无法从中途继续，已回到它开始时。按 r 可以撤销。")
+	NodesRetaken = text("This step can't resume halfway, so you're back at its start. /r undoes that.",
+		"这一步无法从中途继续，已回到它开始时。按 /r 可以撤销。")
 	NodesRetakenWhy = text("A restart would change this step's result. The nodes and keys that you left stay saved.",
 		"重启会改变这一步的结果。你离开时的节点和键仍然保存着。")
-	NodesUndoHint  = text(" Press r to undo.", "按 r 可以撤销。")
+	NodesUndoHint  = text(" Press /r to undo.", "按 /r 可以撤销。")
 	NodesRestarted = text("A restart resets connections, counters and cached scripts. TTLs keep running.",
 		"重启会重置连接、计数器和脚本缓存。TTL 照常计时。")
 	NodesStarting    = text("Starting your nodes …", "正在启动你的节点 …")
-	NodesCannotStart = text("Your checkpoints are unchanged. Press enter to try again, or r to choose an earlier one.",
-		"你的检查点没有改动。按 enter 重试，或按 r 选择更早的检查点。")
-	LabFinished = text("✓ This lab is done. Press P to play with your nodes, or enter to go on.",
-		"✓ 这个实验已完成。按 P 在试验场中使用你的节点，按 enter 继续。")
-	LabJustFinished = text("✓ All checks passed. Press P to play with your nodes, or enter to go on.",
-		"✓ 检查全部通过。按 P 在试验场中使用你的节点，按 enter 继续。")
+	NodesCannotStart = text("Your checkpoints are unchanged. Press enter to try again, or /r to choose an earlier one.",
+		"你的检查点没有改动。按 enter 重试，或按 /r 选择更早的检查点。")
+	LabFinished = text("✓ This lab is done. Press /P to play with your nodes, or enter to go on.",
+		"✓ 这个实验已完成。按 /P 在试验场中使用你的节点，按 enter 继续。")
 	PlayOwnNodes      = text("playground", "试验场")
 	PlayAfterLastStep = text("The playground opens after this lab's last step.", "完成这个实验的最后一步后，才能打开试验场。")
 )
@@ -59,8 +57,8 @@ var (
 	LeaveDiscards   = text("Your own keys and changes to these nodes are lost.", "你在这些节点上的键和改动都会丢失。")
 	SolveMayDiscard = text("If the step needs a reset first, your own keys and changes are lost.",
 		"如果需要先重置这一步，你自己的键和改动都会丢失。")
-	SolveMayGoBack = text("The lab may first go back to the start of this step, without your newer keys. r undoes that.",
-		"实验环境可能先回到这一步开始时，不含之后写入的键。按 r 可以撤销。")
+	SolveMayGoBack = text("The lab may first go back to the start of this step, without your newer keys. /r undoes that.",
+		"实验环境可能先回到这一步开始时，不含之后写入的键。按 /r 可以撤销。")
 )
 
 // Opening another step than the one at which the learner has left their nodes.
@@ -70,7 +68,7 @@ var (
 	MoveBuilds   = text("This step gets new nodes, without your keys.", "这一步将使用新节点，没有你的键。")
 	MoveReplays  = text("The lab takes the steps between on your nodes, which may overwrite or delete your keys.",
 		"实验环境会在你的节点上完成中间的步骤，可能覆盖或删除你的键。")
-	MoveCanBeUndone = text(" What you have now stays saved, and r returns to it.", "现在的状态仍然保存着，按 r 可以回去。")
+	MoveCanBeUndone = text(" What you have now stays saved, and r returns to it.", "现在的状态仍然保存着，按 /r 可以回去。")
 	MoveHere        = text("open this step", "打开这一步")
 	MoveNot         = text("continue where I was", "从上次的位置继续")
 )

@@ -78,5 +78,4 @@ var (
 	ReplayStepThrough            = text("step through the election", "逐步回看选举")
 	ReplaySkip                   = text("skip", "跳过")
 	ReplayBackToNow              = text("back to now", "回到现在")
-	ReplayHelp                   = text("pause an election", "暂停选举")
 )

@@ -24,17 +24,14 @@ var (
 	OpenSectionOrProof = text("take the section, or prove the claim", "学习这一节，或验证这条说法")
 	TakeSectionLabel   = text("take it", "开始")
 	EndSearchLabel     = text("end search", "结束搜索")
-	WalkOnFmt          = text("✓ All checks passed (%d). Press enter to discard these nodes and go on.",
-		"✓ 检查通过（共 %d 项）。按 enter 丢弃这组节点并继续。")
-	WalkOnKeyLabel = text("go on", "继续")
-	SectionsLegend = text("Begin at any section: the lab repeats the steps that it needs.",
+	WalkOnKeyLabel     = text("go on, with new nodes", "换新节点继续")
+	SectionsLegend     = text("Begin at any section: the lab repeats the steps that it needs.",
 		"可以从任意一节开始：实验环境会先重做所需的步骤。")
 
 	LessonSkipped = text("Left out: %s. %s", "已略过“%s”。%s")
 	DocumentEnd   = text("✓ That was the document's last section.", "✓ 这是讲义的最后一节。")
 	ReplayingStep = text("Repeating %s (%d to go): %s", "正在重做%s（还剩 %d 步）：%s")
 
-	NotSetUpYet    = text("None of this has happened yet: enter runs the step.", "以上操作还没有发生：按 enter 运行这一步。")
 	StepN          = text("step %d", "第 %d 步")
 	StepNOfSection = text("section %s, step %d", "第 %s 节第 %d 步")
 	TitleInSection = text("sec. %s › %d. %s", "第 %s 节 › %d. %s")

@@ -2,7 +2,7 @@ package i18n
 
 // The node inspector and the mouse.
 var (
-	OpenNodeLabel = text("open a node", "查看节点")
+	OpenNodeLabel = text("open a node", "打开节点")
 	OpenNodeTitle = text("open", "查看")
 	MasterMark    = text("● master", "● 主节点")
 

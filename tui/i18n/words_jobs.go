@@ -7,8 +7,6 @@ var (
 	JobEnded             = text("(ended) ", "（已结束）")
 	JobAnswer            = text("type your answer; ctrl+c cancels", "输入回答；ctrl+c 取消")
 	JobExitStatus        = text("(exit status %d)", "（退出状态 %d）")
-	JobToBackground      = text("background", "转到后台")
 	TooManyJobs          = text("Too many commands run in the background. Wait, or press ctrl+c.", "后台命令太多。请等待，或按 ctrl+c。")
-	ConsoleLeftCLI       = text("(redis-cli has ended; exit or esc leaves the console)", "（redis-cli 已退出；输入 exit 或按 esc 离开控制台）")
 	ConsoleDirectiveHint = text("That line belongs in a configuration file. Type: ", "这一行属于配置文件。请输入：")
 )

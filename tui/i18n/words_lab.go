@@ -3,17 +3,12 @@ package i18n
 // The console.
 var (
 	SendKeyLabel                = text("send", "发送")
-	FillSuggestion              = text("fill in the line", "填入命令")
 	CompleteWordLabel           = text("complete the word", "补全")
-	ClearLine                   = text("clear the line", "清空这一行")
 	NextNode                    = text("next node", "下一个节点")
-	LeaveConsole                = text("leave console", "离开控制台")
 	HistoryKeyLabel             = text("history", "历史")
-	ClearScreen                 = text("clear", "清屏")
 	StopWaiting                 = text("stop waiting", "停止等待")
 	ConsoleWaiting              = text("waiting for the reply … (esc to stop)", "正在等待回复 …（esc 放弃）")
 	ConsoleStreaming            = text("Reading messages... (press esc to stop)", "正在接收消息 …（按 esc 停止）")
-	ConsoleSuggestionMark       = text("→", "→")
 	ConsoleNoNode               = text("there is no node", "没有这个节点")
 	ConsoleSeveralNodes         = text("there is more than one", "不止一个")
 	ConsoleStopped              = text("(stopped)", "（已停止）")

@@ -8,6 +8,7 @@ import (
 	"github.com/charmbracelet/bubbles/key"
 	tea "github.com/charmbracelet/bubbletea"
 
+	"redislab/lab/say"
 	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
@@ -33,7 +34,9 @@ const (
 	QuitProgram
 	NextPane
 	PrevPane
-	OpenConsole
+	CheckNow
+	Unfold
+	ToggleProgram
 	OpenFaultMenu
 	OpenClockMenu
 	OpenNode
@@ -186,43 +189,37 @@ func HandoutKeys() KeyMap {
 	return append(own, CurriculumKeys().Without(PrimaryAction, ShowHandout, ShowStart, ShowRecap, ShowDemo, ResetProgress, ToggleMode, QuitProgram)...)
 }
 
-// LessonKeys are the keys of a lesson. They don't apply while the learner types text.
+// LessonKeys are the actions in a lesson's menu, with their letters.
 func LessonKeys() KeyMap {
-	return append(KeyMap{
-		bind(PrimaryAction, "enter", i18n.PrimaryActionHelp.In, "enter"),
-		bind(NextPane, "tab", i18n.NextPane.In, "tab"),
-		bind(PrevPane, "shift+tab", i18n.NextPane.In, "shift+tab"),
-		bind(OpenConsole, "c", i18n.OpenConsole.In, "c", ":"),
+	return slices.Concat(KeyMap{
 		bind(OpenFaultMenu, "f", i18n.FaultsKeyLabel.In, "f"),
+		bind(RestartLesson, "r", i18n.StartOverLabel.In, "r"),
+		bind(CheckNow, "c", i18n.CheckNow.In, "c"),
+		bind(SolveStep, "s", i18n.SolveKeyLabel.In, "s"),
+		bind(ShowAssertions, "a", i18n.AssertionsKeyLabel.In, "a"),
+		bind(Unfold, "l", i18n.UnfoldReply.In, "l"),
+		bind(EarlierStep, "[", i18n.EarlierStep.In, "["),
+		bind(LaterStep, "]", i18n.LaterStep.In, "]"),
 		bind(OpenNode, "o", i18n.OpenNodeLabel.In, "o"),
 		bind(OpenClockMenu, "t", i18n.ClockKeyLabel.In, "t"),
+		bind(ToggleEvents, "e", i18n.EventsHelp.In, "e"),
 		bind(ToggleFailoverLanes, "v", i18n.LanesHelp.In, "v"),
 		bind(ToggleBeliefs, "b", i18n.BeliefsHelp.In, "b"),
 		bind(ToggleSlots, "z", i18n.SlotsHelp.In, "z"),
 		bind(ToggleReplicationView, "d", i18n.ReplicationHelp.In, "d"),
-		bind(ToggleEvents, "e", i18n.EventsHelp.In, "e"),
 		bind(ToggleProjector, "p", i18n.ProjectorViewLabel.In, "p"),
-		bind(ShowAssertions, "a", i18n.AssertionsKeyLabel.In, "a"),
-		bind(SolveStep, "s", i18n.SolveKeyLabel.In, "s"),
-		bind(Up, "↑↓", i18n.ScrollKeys.In, "up", "k"),
-		bind(Down, "↓", i18n.ScrollKeys.In, "down", "j"),
-		bind(PageUp, "pgup", i18n.ScrollKeys.In, "pgup", "ctrl+u"),
-		bind(PageDown, "pgdn", i18n.ScrollKeys.In, "pgdown", "ctrl+d", " "),
-		bind(EarlierStep, "←", i18n.EarlierSteps.In, "left", "h", "["),
-		bind(LaterStep, "→", i18n.EarlierSteps.In, "right", "l", "]"),
-		bind(NoAction, "space", i18n.ReplayHelp.In, " "),
-		bind(NoAction, "←→", i18n.ReplayStepThrough.In, "left", "right"),
-		bind(RestartLesson, "r", i18n.StartOverLabel.In, "r"),
-		bind(GoBack, "q", i18n.BackKeyLabel.In, "q"),
-	}, sharedKeys()...)
+	}, sharedKeys(), KeyMap{bind(GoBack, "q", i18n.LeaveKeyLabel.In, "q")})
 }
+
+func programKey() Binding { return bind(ToggleProgram, "g", i18n.ProgramFiguresLabel.In, "g") }
 
 // PlaygroundKeys are the keys of a playground: those of a lesson without the ones about steps.
 func PlaygroundKeys() KeyMap {
 	keep := bind(SaveScenario, "w", i18n.SaveScenarioLabel.In, "w")
 	programs := bind(OpenLoadMenu, "u", i18n.ProgramsKeyLabel.In, "u")
 	calls := bind(ShowAssertions, "a", i18n.ProgramCallsKeyLabel.In, "a")
-	return append(KeyMap{programs, calls, keep, saveTestKey(), FaultSearchKey()}, LessonKeys().Without(SolveStep, ShowAssertions, EarlierStep, LaterStep, ToggleMode)...)
+	keys := LessonKeys().Without(SolveStep, CheckNow, ShowAssertions, EarlierStep, LaterStep, ToggleMode)
+	return slices.Insert(keys, 1, FaultSearchKey(), programs, programKey(), calls, keep, saveTestKey())
 }
 
 func saveTestKey() Binding { return bind(SaveTest, "T", i18n.SaveTestLabel.In, "T") }
@@ -247,7 +244,7 @@ func GoalModeKeys() KeyMap {
 
 // DemoKeys are the keys of the demonstration, in which the lab acts.
 func DemoKeys() KeyMap {
-	return append(KeyMap{saveTestKey()}, LessonKeys().Without(SolveStep, ToggleMode)...)
+	return append(KeyMap{saveTestKey(), programKey()}, LessonKeys().Without(SolveStep, CheckNow, ToggleMode)...)
 }
 
 // WelcomeKeys are the keys of pages that only offer a choice.
@@ -261,19 +258,22 @@ func WelcomeKeys() KeyMap {
 	}
 }
 
-// ConsoleKeys are the keys of the console's input line. They are for display only: the console matches them itself.
-func ConsoleKeys() KeyMap {
+// PromptKeys are the keys at a lesson's prompt, and a few lines to type there. They are for display only.
+func PromptKeys() KeyMap {
+	row := func(label say.Text, keys ...string) Binding { return bind(NoAction, keys[0], label.In, keys...) }
 	return KeyMap{
-		bind(PrimaryAction, "enter", i18n.SendKeyLabel.In, "enter"),
-		bind(LaterStep, "→", i18n.FillSuggestion.In, "right"),
-		bind(NoAction, "tab", i18n.CompleteWordLabel.In, "tab"),
-		bind(NoAction, "ctrl+c", i18n.ClearLine.In, "ctrl+c"),
-		bind(NextPane, "ctrl+t", i18n.NextNode.In, "ctrl+t"),
-		bind(Up, "↑↓", i18n.HistoryKeyLabel.In, "up", "down"),
-		bind(PageUp, "pgup/pgdn", i18n.ScrollKeys.In, "pgup", "pgdown"),
-		bind(Home, "ctrl+l", i18n.ClearScreen.In, "ctrl+l"),
-		bind(NoAction, "redis-cli -c", i18n.FollowRedirectsHelp.In, "redis-cli -c"), // not a key but a line to type, listed for the help
-		bind(GoBack, "esc", i18n.LeaveConsole.In, "esc"),
-		bind(ShowHelp, "f1", i18n.HelpKeyLabel.In, "f1"),
+		row(i18n.HelpEnter, "enter"),
+		row(i18n.HelpDigits, "1-9"),
+		row(i18n.HelpMenu, "/"),
+		row(i18n.HelpTab, "tab"),
+		row(i18n.HistoryKeyLabel, "up", "down"),
+		row(i18n.HelpScroll, "pgup", "pgdown"),
+		row(i18n.UnfoldReply, "ctrl+o"),
+		row(i18n.HelpReplay, " ", "left", "right"),
+		row(i18n.NextNode, "ctrl+t"),
+		row(i18n.FollowRedirectsHelp, "redis-cli -c"),
+		row(i18n.HelpLabCommands, "@lab help"),
+		row(i18n.HelpEscape, "esc"),
+		row(i18n.HelpLeave, "ctrl+c", "quit"),
 	}
 }

@@ -103,11 +103,11 @@ func (c *Common) BackendLabel() string {
 	return c.Backend
 }
 
-// ModeFor returns the mode in which to take a lesson. In a challenge and in a hands-on course the learner acts,
-// and in a demonstration or a scene the lab does.
+// ModeFor returns the mode in which to take a lesson. A challenge offers no lines, a demonstration and a scene always
+// do, and a hands-on course never hides them.
 func (c *Common) ModeFor(ex kit.Exercise) kit.Mode {
 	switch {
-	case ex.Challenge || c.IsHandsOn():
+	case ex.Challenge || c.IsHandsOn() && c.Mode != kit.Watch:
 		return kit.Do
 	case ex.Shown || c.InScene:
 		return kit.Watch
@@ -115,7 +115,7 @@ func (c *Common) ModeFor(ex kit.Exercise) kit.Mode {
 	return c.Mode
 }
 
-// IsHandsOn reports whether the open lesson is part of a course in which the learner types.
+// IsHandsOn reports whether the open lesson is part of a course in which the learner builds their own nodes.
 func (c *Common) IsHandsOn() bool { return c.OnBuildPath || c.Walk != nil && c.Walk.Document.IsHandsOn }
 
 // NameOfMode returns a mode's name in the learner's language.

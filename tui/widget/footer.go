@@ -39,7 +39,7 @@ func Footer(t *Theme, hints []key.Binding, width int) string {
 }
 
 // TwoPartFooter draws the hints in lasting at the right edge, where they keep their places. On the left it draws those of now that fit, the
-// primary action first.
+// primary action first. That is the zero Binding if there is none.
 func TwoPartFooter(t *Theme, now, lasting []key.Binding, width int) string {
 	separator := t.Faint.Render(" · ")
 	var right []string
@@ -49,8 +49,11 @@ func TwoPartFooter(t *Theme, now, lasting []key.Binding, width int) string {
 	end := strings.Join(right, separator) + " "
 	line, room := " ", width-Width(end)
 	for i, h := range now {
+		if !h.Enabled() {
+			continue
+		}
 		text := t.Target(renderHint(t, h, i == 0), Press(h.Help().Key))
-		if i > 0 {
+		if line != " " {
 			text = separator + text
 		}
 		if i == 0 || Width(line+text)+2 <= room {

@@ -23,6 +23,8 @@ type Menu struct {
 	Text        string // a paragraph above the items
 	Items       []MenuItem
 	Cursor      int
+
+	HasTwoColumns bool // for many short items
 }
 
 // NewMenu returns a menu with the cursor on the first item that can be picked.
@@ -40,6 +42,11 @@ func (m Menu) Update(msg tea.KeyMsg) (Menu, int) {
 		return m.move(-1), NothingPicked
 	case "down", "tab":
 		return m.move(1), NothingPicked
+	case "left", "right":
+		if m.HasTwoColumns {
+			half := (len(m.Items) + 1) / 2
+			m.Cursor = min((m.Cursor+half)%(2*half), len(m.Items)-1)
+		}
 	case "enter":
 		if m.selectable(m.Cursor) {
 			return m, m.Cursor
@@ -88,6 +95,10 @@ func (m Menu) View(t *Theme, width, height int) []string {
 		if m.selectable(i) && t.targets != nil {
 			rows[i] = t.Target(FitWidth(rows[i], inner), append(Arrows(m.Cursor, i, m.selectable), Press("enter")...))
 		}
+	}
+	if m.HasTwoColumns && 2*inner+2 <= width-4 {
+		half := (len(rows) + 1) / 2
+		rows, inner = JoinSideBySide(FitBlock(rows[:half], inner+2, half), rows[half:]), 2*inner+2
 	}
 	var text []string
 	if m.Text != "" {

@@ -48,8 +48,8 @@ func Press(names ...string) (keys Keys) {
 	for _, name := range names {
 		if key, ok := special[name]; ok {
 			keys = append(keys, tea.KeyMsg{Type: key})
-		} else if len(name) == 1 {
-			keys = append(keys, tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(name)})
+		} else if len(name) == 1 || len(name) == 2 && name[0] == '/' {
+			keys = append(keys, SplitRunes(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(name)})...)
 		}
 	}
 	return keys

@@ -123,8 +123,8 @@ func adviceFor(program string) say.Text {
 	case "cd", "mkdir", "cp", "mv":
 		return say.Textf("Each node has its folder already, and the programs need no copying. Type: ls", "每个节点已有自己的文件夹，程序也不用复制。请输入：ls")
 	case "vi", "vim", "nano":
-		return say.Textf("To edit a node's file, press esc, then o to open the node, and e. Or type: echo LINE >> FILE",
-			"要编辑节点的配置文件，请按 esc，再按 o 打开节点，然后按 e。也可以输入：echo 配置行 >> 文件")
+		return say.Textf("To edit a node's file, press /o to open the node, and then e. Or type: echo LINE >> FILE",
+			"要编辑节点的配置文件，请按 /o 打开节点，然后按 e。也可以输入：echo 配置行 >> 文件")
 	case "ps", "netstat", "ss":
 		return say.Textf("The diagram shows which nodes run. To ask one, type: redis-cli -p node-1 ping", "图中可以看到哪些节点在运行。要检查某个节点，请输入：redis-cli -p node-1 ping")
 	case "pkill", "killall":

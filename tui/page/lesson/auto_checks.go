@@ -7,8 +7,8 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 )
 
-// During the learner's turn, the page peeks at the checks. Once the commands are typed and all checks hold, the step
-// passes without a key press.
+// During the learner's turn, the page peeks at the checks. So the step also passes if the learner takes another
+// route, or uses their own client.
 
 // peeker is a Session that can look at the checks without changing the lab: see kit.Runner.Peek.
 type peeker interface {
@@ -31,6 +31,7 @@ type (
 	peekDueMsg  struct{ round int }
 	peekDoneMsg struct {
 		round, holding int
+		sentCount      int // of the step's lines, when the peek began
 		took           time.Duration
 	}
 )
@@ -54,11 +55,11 @@ func (m *stepModel) handlePeekDue(msg peekDueMsg) tea.Cmd {
 	case m.run.busy() || m.console.Busy() || !m.trouble.None():
 		return m.schedulePeek()
 	}
-	s := m.run.session.(peeker)
+	s, sentCount := m.run.session.(peeker), m.state().offer.sentCount
 	cmd := m.startRound(func(ctx context.Context, round int) tea.Msg {
 		began := time.Now()
 		holding := s.Peek(ctx)
-		return peekDoneMsg{round, holding, time.Since(began)}
+		return peekDoneMsg{round, holding, sentCount, time.Since(began)}
 	})
 	m.checks.isPeek = true
 	return cmd
@@ -70,17 +71,30 @@ func (m *stepModel) handlePeekDone(msg peekDoneMsg) tea.Cmd {
 	}
 	m.checks.cancel, m.checks.isPeek, m.checks.peekTook = nil, false, msg.took
 	m.state().holding = msg.holding
+	before := m.unmet()
 	m.updateOffer()
-	if m.needsSetup() && m.unmet() == nil { // the learner has repaired the lab
-		return m.runSetup()
+	if len(m.current().Roles) > 0 {
+		m.refreshProse()
 	}
-	if m.checks.userRequested { // enter came during the peek
-		return m.startChecks()
-	}
-	_, hasMoreToType := m.console.NextRequired()
-	if msg.holding < len(m.current().Checks) || hasMoreToType || m.phase == phaseReady {
+	if m.unmet() != nil {
+		m.checks.userRequested = false
+		m.state().offer.repair.notePeek()
+		if before == nil || before.Why != m.unmet().Why {
+			return m.waitForRepair()
+		}
 		return m.schedulePeek()
 	}
-	m.keyPressedSinceCheck = true // the learner stays in the console, to read the last reply
+	if m.needsSetup() { // the learner has repaired the lab
+		return m.begin()
+	}
+	offer, allHold := &m.state().offer, msg.holding == len(m.current().Checks)
+	if !allHold {
+		offer.failedAt = msg.sentCount
+	}
+	isCurrent := msg.sentCount == offer.sentCount && !m.console.Busy() && m.phase == phaseLearnersTurn
+	isDone := allHold && isCurrent && m.hasTakenOtherRoute()
+	if !isDone && !m.checks.userRequested {
+		return m.schedulePeek()
+	}
 	return m.startChecks()
 }

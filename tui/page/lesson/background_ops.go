@@ -12,6 +12,7 @@ import (
 	"redislab/lab/explore"
 	"redislab/tui/i18n"
 	"redislab/tui/internal/kept"
+	"redislab/tui/internal/transcript"
 	"redislab/tui/page"
 )
 
@@ -27,7 +28,7 @@ type (
 		err           error
 		results       []kit.Result
 		outcome       *kit.Outcome
-		commandOutput string          // of a command for the lab: the command and its output
+		commandOutput string          // of a command for the lab
 		searchReport  *explore.Report // of a search
 	}
 	viewMsg struct {
@@ -62,43 +63,36 @@ func (m *Model) handleStarted(msg startedMsg) tea.Cmd {
 	if m.step.ex.Free {
 		m.program.recordCalls()
 	}
-	m.console.printContainerHint()
-	if m.seen.inCluster() {
-		m.console.Print(i18n.ConsoleRedirectsNotFollowed.In(m.common.Lang))
-	}
+	m.step.writeSkippedSteps()
+	m.step.writeHeading(m.step.index)
+	m.writeOpeningNotes()
 	var cmd tea.Cmd
 	if m.run.own.beginsFinished() {
-		m.step.phase, m.step.state().holding = phaseFinished, len(m.step.current().Checks)
+		m.step.phase = phaseFinished
+		m.step.say(transcript.Good, i18n.LabFinished)
 	} else {
 		cmd = m.step.enterStep()
-	}
-	m.showOpeningNotice()
-	if msg.keeper != nil && msg.keeper.Origin == kept.Restored { // the learner chose this, and now needs the status line
-		cmd = tea.Batch(cmd, m.run.sendAfter(noticeTime, noticeReadMsg{m.notice.text}))
 	}
 	m.step.warnIfUnsaved()
 	return tea.Batch(cmd, m.step.requestView(true), m.run.waitForInbox(), m.console.fetchCommandNames(m.seen.topologySpec.Nodes), m.events.pollSlots())
 }
 
-// showOpeningNotice tells the learner if the lesson continues at a later step, or if its ports are taken.
-func (m *Model) showOpeningNotice() {
+// writeOpeningNotes tells the learner if the lesson continues at a later step, or if its ports are taken.
+func (m *Model) writeOpeningNotes() {
+	m.console.printContainerHint()
 	switch {
 	case m.run.own.areKept():
 		m.showOrigin()
 	case m.isResumed && m.common.Walk == nil: // a document often enters a lesson at a later step
-		m.notice.set(fmt.Sprintf(i18n.WelcomeBack.In(m.common.Lang), m.step.index+1))
+		m.step.say(transcript.Quiet, format(i18n.WelcomeBack, m.step.index+1))
 	}
 	m.isResumed = false
 	if m.run.own.start.From.Exists() || m.step.ex.From != nil { // saved nodes have the ports that they had
 		return
 	}
-	if taken := m.run.session.TakenPorts(); len(taken) > 0 {
-		text := fmt.Sprintf(i18n.PortsTaken.In(m.common.Lang), strings.Trim(fmt.Sprint(taken), "[]"))
-		m.console.Print(text) // the line at the bottom disappears at the next key
-		saysOrigin := m.run.own.areKept() && m.notice.text != ""
-		if !m.portsNoticeShown && !saysOrigin { // after a reset, the line at the bottom is needed for something else
-			m.notice.set(text)
-		}
+	taken := m.run.session.TakenPorts()
+	if len(taken) > 0 && !m.portsNoticeShown {
+		m.step.say(transcript.Quiet, format(i18n.PortsTaken, strings.Trim(fmt.Sprint(taken), "[]")))
 		m.portsNoticeShown = true
 	}
 }
@@ -116,26 +110,22 @@ func (m *Model) handleOperationDone(msg operationDoneMsg) tea.Cmd {
 	return m.restartIfNeeded(m.step.handleDone(msg))
 }
 
-// handleView takes the next snapshot. Only here do the view and the events change, so all panes of a frame show the same moment.
+// handleView takes the next snapshot. Only here do the view and the events change, so all parts of a frame show the same moment.
 func (m *Model) handleView(msg viewMsg) tea.Cmd {
 	if !m.run.isUp() { // the lab is closing
 		return nil
 	}
 	first := len(m.seen.view.Nodes) == 0
-	m.panes.keepEventsInPlace(m.seen.addView(msg.view, msg.events))
+	m.panel.keepEventsInPlace(m.seen.addView(msg.view, msg.events))
 	m.step.setTrouble(msg.trouble, msg.requestedAt)
 	m.events.slots.SetView(m.seen.view, m.seen.picture)
 	show := m.stage.updateReplay(first)
-	if m.stage.electionInProgress() {
-		m.panes.switchToChecks() // the lab has typed its line
-	}
 	show = tea.Batch(show, m.releaseVerdicts())
 	if m.step.phase == phasePlayground && m.program.beginsToFail() {
 		m.notice.clear() // the program's problem is more important than the notice about its cause
 	}
-	m.switchToFailover(first)
 	m.console.setNodes(m.seen.view.Nodes, m.seen.topologySpec.Places())
-	if m.step.ex.Challenge && m.step.state().replies.last.Reply == "" && m.panes.focus != consolePane { // the lab may have killed it
+	if m.step.ex.Challenge && m.console.IsUnused() { // the lab may have killed the prompt's node
 		m.console.leaveDeadNode(m.seen.view)
 	}
 	if !msg.pollAgain { // something was done that may have changed what nodes answer
@@ -185,18 +175,4 @@ func (m *Model) handleClosed() tea.Cmd {
 		return m.restart(again)
 	}
 	return page.Send(m.msgAfterClose)
-}
-
-// switchToFailover shows the lanes when a master is down and its failover has stalled, because they say why. It does not interrupt a
-// learner who types, chooses or reads, and it does not replace another view of the pane. The first view never counts. In a challenge, the learner
-// finds out why nothing happens.
-func (m *Model) switchToFailover(first bool) {
-	isTyping := m.panes.focus == consolePane && !m.panes.watchingConsole()
-	isReading := m.step.phase == phasePredicting || m.step.showsEarlier() || m.step.isPassed()
-	if !m.stage.beginsToStall() || first || m.step.ex.Challenge || isTyping || isReading || m.menus.isOpen() {
-		return
-	}
-	if m.panes.eventsView == noEventsView || m.panes.eventsView == failoverLanes && !m.panes.eventsViewVisible() {
-		m.panes.toggleEventsView(failoverLanes)
-	}
 }

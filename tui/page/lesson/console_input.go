@@ -2,6 +2,7 @@ package lesson
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -13,20 +14,27 @@ import (
 	"redislab/tui/console"
 	"redislab/tui/container"
 	"redislab/tui/i18n"
+	"redislab/tui/internal/transcript"
 	"redislab/tui/page"
 )
 
-// consoleModel is the console, connected to the lab. It also notices commands that are typed while another pane has the focus.
+// consoleModel is the console, connected to the lab.
 type consoleModel struct {
 	console.Model
 	common *page.Common
 	run    *labRun
+	log    *transcript.Log
 
-	stray      strayLetters
-	justOpened bool // c has opened the console, and nothing is typed yet
+	hasExplainedRedirects bool
 }
 
-func (m *consoleModel) reset() { m.Model = console.New(m.run.dialNode, m.texts()) }
+func (m *consoleModel) reset(gate console.Gate) {
+	m.Model = console.New(m.run.dialNode, m.texts(), m.log)
+	m.SetGate(gate)
+}
+
+// send runs the lines that wait, and then these.
+func (m *consoleModel) send(lines ...string) tea.Cmd { return m.run.tagWithSession(m.Send(lines...)) }
 
 // Update handles keys, replies and the names of commands.
 func (m *consoleModel) Update(msg tea.Msg) (cmd tea.Cmd) {
@@ -39,43 +47,19 @@ func (m *consoleModel) Update(msg tea.Msg) (cmd tea.Cmd) {
 	return m.run.tagWithSession(cmd)
 }
 
-// noteAction records what a key does, in case its letter belongs to a command.
-func (m *consoleModel) noteAction(a page.Action) {
-	switch n := len(m.stray.undos); {
-	case a == page.OpenConsole:
-		m.justOpened = m.Empty()
-	case a == page.ToggleLang && n > 0:
-		m.stray.undos[n-1].switchedLang = true
+// adviseOnReply says how to follow a redirection that no step has asked for, and where the menu's letters go.
+func (m *Model) adviseOnReply(msg console.DoneMsg) {
+	c, lang := m.console, m.common.Lang
+	isOwnIdea := m.step.ex.Free || m.step.isPassed()
+	if msg.Redirect != nil && isOwnIdea && !c.Busy() && !c.hasExplainedRedirects {
+		c.Print(i18n.ConsoleRedirectsNotFollowed.In(lang))
+		c.hasExplainedRedirects = true
 	}
-}
-
-func (m *consoleModel) mayBeTyping() bool { return m.stray.mayGoOn() }
-
-// forgetLetters settles that the last letters were meant as keys.
-func (m *consoleModel) forgetLetters() { m.stray.letters = nil }
-
-// otherFirstWords begin lines that people copy from tutorials. The console says what to do instead.
-var otherFirstWords = []string{"cd", "cp", "ps", "rm", "vi", "vim", "mkdir", "netstat", "tail", "touch", "sudo", "for", "exit", "./", "127.0.0.1"}
-
-// beginsLine reports whether letters are the beginning of a line for the console, and whether they are its whole first word.
-func (m *consoleModel) beginsLine(letters string) (begins, isWord bool) {
-	words := append(lab.Programs(), otherFirstWords...)
-	begins = m.IsCommand(letters) || slices.ContainsFunc(words, func(w string) bool { return strings.HasPrefix(w, letters) })
-	return begins, slices.Contains(words, letters)
-}
-
-// restoreFirstLetter restores the first letter of a command if that letter opened the console: "c", then "onfig".
-func (m *consoleModel) restoreFirstLetter() {
-	line := m.Line()
-	begins, _ := m.beginsLine(line)
-	beginsWithC, _ := m.beginsLine("c" + line)
-	switch {
-	case !m.justOpened || len(line) < 2:
-	case !begins && beginsWithC:
-		m.SetLine("c" + line)
-		m.justOpened = false
-	case !begins || strings.Contains(line, " "):
-		m.justOpened = false
+	line := msg.Line()
+	for _, b := range m.step.keys() {
+		if b.Help().Key == line {
+			c.Print(fmt.Sprintf(i18n.LetterNeedsSlash.In(lang), line, b.Label(lang)))
+		}
 	}
 }
 
@@ -106,7 +90,7 @@ func (m *consoleModel) leaveDeadNode(v lab.View) {
 // commandNamesMsg lists the commands that the lab's nodes know.
 type commandNamesMsg []string
 
-// fetchCommandNames asks a node for its command names. They serve completion, and help to detect commands typed outside the console.
+// fetchCommandNames asks a node for its command names. They serve completion.
 func (m *consoleModel) fetchCommandNames(nodes []lab.NodeSpec) tea.Cmd {
 	return m.run.query(func(ctx context.Context, s Session) tea.Msg {
 		for _, n := range nodes { // use the first node that is up and keeps data
@@ -151,9 +135,9 @@ func listReply(ctx context.Context, s Session, node string, command ...string) r
 func (m *consoleModel) texts() console.Words {
 	lang := m.common.Lang
 	return console.Words{
-		Waiting: i18n.ConsoleWaiting.In(lang), Streaming: i18n.ConsoleStreaming.In(lang), Suggest: i18n.ConsoleSuggestionMark.In(lang),
+		Waiting: i18n.ConsoleWaiting.In(lang), Streaming: i18n.ConsoleStreaming.In(lang),
 		NoNode: i18n.ConsoleNoNode.In(lang), SeveralNodes: i18n.ConsoleSeveralNodes.In(lang),
-		GivenUp: i18n.ConsoleStopped.In(lang), Placeholder: i18n.ConsolePlaceholder.In(lang),
+		GivenUp: i18n.ConsoleStopped.In(lang),
 		Follows: i18n.ConsoleFollowsRedirects.In(lang), Shows: i18n.ConsoleRedirectsNotFollowed.In(lang),
 		Running: i18n.JobRunning.In(lang), Answer: i18n.JobAnswer.In(lang), InBackground: i18n.JobInBackground.In(lang), Lang: lang,
 		JobEnded: i18n.JobEnded.In(lang), TooManyJobs: i18n.TooManyJobs.In(lang), ExitStatus: i18n.JobExitStatus.In(lang),

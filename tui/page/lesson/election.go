@@ -10,7 +10,6 @@ import (
 
 	"redislab/lab"
 	"redislab/tui/i18n"
-	"redislab/tui/internal/assertions"
 	"redislab/tui/lanes"
 	"redislab/tui/widget"
 )
@@ -27,11 +26,10 @@ const (
 
 type beatTickMsg struct{}
 
-// replayFrame is what all panes show during one beat.
+// replayFrame is what all parts show during one beat.
 type replayFrame struct {
 	view         lab.View
 	lastEventSeq uint64 // of the last event
-	results      []assertions.Record
 	election     lanes.Election
 }
 
@@ -50,6 +48,9 @@ type electionReplay struct {
 	skipped           bool // later beats are not held either
 }
 
+// holdsLab reports whether the election is shown for the first time. In a later replay, the lab goes on.
+func (r *electionReplay) holdsLab() bool { return r.showsFrame && !r.skipped }
+
 // replayDirector decides which frame the page shows.
 type replayDirector struct {
 	electionReplay
@@ -64,7 +65,7 @@ type replayDirector struct {
 
 // updateReplay takes a new view: it adds frames for the election's new beats, and begins to show them. first is set for a lab's first view.
 func (m *stageModel) updateReplay(first bool) tea.Cmd {
-	d, present := &m.replay, replayFrame{view: m.seen.view, results: slices.Clone(m.step.results())}
+	d, present := &m.replay, replayFrame{view: m.seen.view}
 	if n := len(m.seen.timeline.events); n > 0 {
 		present.lastEventSeq = m.seen.timeline.events[n-1].Seq
 	}
@@ -169,8 +170,8 @@ func (m *stageModel) advanceReplay() tea.Cmd {
 // syncLabClock makes the lab follow the show. It leaves a speed or a pause that somebody else has set alone.
 func (m *stageModel) syncLabClock() tea.Cmd {
 	d := &m.replay
-	holds := d.showsFrame && !d.skipped // in a replay the lab goes on
-	m.run.pacer.setHeld(holds)
+	holds := d.holdsLab()
+	m.run.gate.setHeld(holds)
 	if clock, ok := m.run.clock(); ok {
 		switch {
 		case holds && clock.Speed() == 1:
@@ -232,14 +233,17 @@ func (m *stageModel) electionInProgress() bool {
 
 // replayable reports whether the arrow keys step through an election.
 func (m *stageModel) replayable() bool {
-	return len(m.replay.frames) > 0 && m.replay.step == m.stepNow() && !m.step.showsEarlier()
+	return len(m.replay.frames) > 0 && m.replay.step == m.stepNow()
 }
 
 // handleReplayKey handles the keys that pause an election, step through it, and return to the present.
-func (m *stageModel) handleReplayKey(pressed string, canPause bool) (tea.Cmd, bool) {
+func (m *stageModel) handleReplayKey(pressed string) (tea.Cmd, bool) {
+	if m.run.session == nil {
+		return nil, false
+	}
 	d := &m.replay
 	switch last := len(d.frames) - 1; {
-	case pressed == " " && (d.showsFrame || d.paused || canPause):
+	case pressed == " " && (d.showsFrame || d.paused || m.electionInProgress()):
 		d.paused = !d.paused
 	case pressed == "left" && !d.showsFrame && m.replayable():
 		d.frameIndex, d.ticks, d.showsFrame, d.paused, d.skipped = last, 0, true, true, d.skipped || d.latest.IsOver || !m.electionInProgress()
@@ -248,22 +252,46 @@ func (m *stageModel) handleReplayKey(pressed string, canPause bool) (tea.Cmd, bo
 	case pressed == "right" && d.showsFrame && d.frameIndex < last:
 		d.frameIndex, d.ticks = d.frameIndex+1, 0
 	case pressed == "right" && (d.showsFrame || d.paused): // nothing later has happened yet
-	case (pressed == "enter" || pressed == "esc") && d.showsFrame:
-		d.showsFrame, d.paused, d.skipped = false, false, true
+	case pressed == "esc" && d.showsFrame:
+		return m.skipReplay(), true
 	default:
 		return nil, false
 	}
 	return m.syncLabClock(), true
 }
 
-// electionHints returns the hints for these keys.
-func (m *stageModel) electionHints(canPause, arrowsTaken bool) []key.Binding {
+// skipReplay returns to the present.
+func (m *stageModel) skipReplay() tea.Cmd {
+	d := &m.replay
+	d.showsFrame, d.paused, d.skipped = false, false, true
+	return m.syncLabClock()
+}
+
+// showNextBeat ends the frame on the screen early.
+func (m *stageModel) showNextBeat() tea.Cmd {
+	d := &m.replay
+	if d.frameIndex+1 < len(d.frames) {
+		d.frameIndex, d.ticks = d.frameIndex+1, 0
+	} else {
+		d.showsFrame, d.paused = false, false
+	}
+	return m.syncLabClock()
+}
+
+// electionHints returns the hints for the keys of handleReplayKey.
+func (m *stageModel) electionHints(arrowsTaken bool) []key.Binding {
 	lang, d := m.common.Lang, &m.replay
-	pause := widget.KeyHint("space", map[bool]string{false: i18n.TypingPause.In(lang), true: i18n.TypingResume.In(lang)}[d.paused])
+	pause := widget.KeyHint("space", i18n.TypingPause.In(lang))
+	if d.paused {
+		pause = widget.KeyHint("space", i18n.TypingResume.In(lang))
+	}
+	arrows := widget.KeyHint("←→", i18n.ReplayStepThrough.In(lang))
 	switch {
+	case d.holdsLab():
+		return []key.Binding{pause, widget.KeyHint("esc", i18n.ReplaySkip.In(lang)), arrows}
 	case d.showsFrame:
-		return []key.Binding{pause, widget.KeyHint("←→", i18n.ReplayStepThrough.In(lang)), widget.KeyHint("enter", map[bool]string{false: i18n.ReplaySkip.In(lang), true: i18n.ReplayBackToNow.In(lang)}[d.skipped])}
-	case d.paused || canPause:
+		return []key.Binding{arrows, pause}
+	case d.paused || m.electionInProgress():
 		return []key.Binding{pause}
 	case m.replayable() && !arrowsTaken:
 		return []key.Binding{widget.KeyHint("←", i18n.Replay.In(lang))}
@@ -312,11 +340,11 @@ func (m *stageModel) clockLabel() string {
 // electionStalledAfter is how long an election may make no progress before the page says why.
 const electionStalledAfter = 3 * time.Second
 
-// beginsToStall reports, once for each failed master, that its election makes no progress.
-func (m *stageModel) beginsToStall() bool {
-	d := m.replay
-	stalled := m.seen.masterFailing() && !d.showsFrame && len(d.frames) > 0 && !d.latest.HasPromoted() && m.seen.view.At.Sub(d.frames[len(d.frames)-1].view.At) > electionStalledAfter
-	begins := stalled && !m.wasStalled
-	m.wasStalled = stalled || m.wasStalled && m.seen.masterFailing()
-	return begins
+// isStalled reports whether a master has failed, and its election makes no progress.
+func (m *stageModel) isStalled() bool {
+	d := &m.replay
+	if d.showsFrame || len(d.frames) == 0 || d.latest.HasPromoted() {
+		return false
+	}
+	return m.seen.masterFailing() && m.seen.view.At.Sub(d.frames[len(d.frames)-1].view.At) > electionStalledAfter
 }

@@ -49,7 +49,7 @@ func (t *timeline) trim() int {
 }
 
 // eventBody returns the list of events, normally one line each.
-func (m *eventsModel) eventBody(w, h int) paneBody {
+func (m *eventsModel) eventBody(w, h int) panelBody {
 	events := m.seen.timeline.events
 	if len(events) == 0 {
 		return scrollableBody([]string{m.common.Theme.Faint.Render(i18n.NoEvents.In(m.common.Lang))}, h)
@@ -65,7 +65,7 @@ func (m *eventsModel) eventBody(w, h int) paneBody {
 		}
 		return scrollableBody(lines, h)
 	}
-	return paneBody{lineCount: len(events), visibleRows: h, lineAt: func(i int) string { return widget.Truncate(m.eventLine(events[i], node), w) }}
+	return panelBody{lineCount: len(events), visibleRows: h, lineAt: func(i int) string { return widget.Truncate(m.eventLine(events[i], node), w) }}
 }
 
 // eventDetails returns an event with all its fields, on as many lines as it needs.
@@ -82,7 +82,7 @@ func (m *eventsModel) eventDetails(e lab.Event, node, w int) []string {
 // toggleEventDetails switches between full events and one line each. It scrolls to the newest events.
 func (m *eventsModel) toggleEventDetails(full bool) {
 	m.showDetails = full
-	m.panes.scrollTo(eventsPane, offsetAtEnd)
+	m.panel.offset = offsetAtEnd
 }
 
 func (m *eventsModel) eventLine(e lab.Event, node int) string {

@@ -2,7 +2,6 @@ package lesson
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/charmbracelet/bubbles/key"
 	tea "github.com/charmbracelet/bubbletea"
@@ -16,24 +15,12 @@ import (
 	"redislab/tui/widget"
 )
 
-// eventsView is what the events pane shows. Each view has a key that opens and closes it.
-type eventsView int
-
-const (
-	noEventsView eventsView = iota
-	eventList
-	failoverLanes
-	beliefGrid      // which node believes what in a cluster
-	slotMap         // has keys of its own
-	replicationView // the flow of changes from masters to replicas
-)
-
-// eventsModel is the events pane with all its views.
+// eventsModel is the panel with all its views.
 type eventsModel struct {
 	common *page.Common
 	run    *labRun
 	seen   *labState
-	panes  *paneSet
+	panel  *panelState
 
 	showDetails  bool       // show events with all their fields, not one line each
 	failoverAxis lanes.Axis // of the latest failover
@@ -58,8 +45,8 @@ func (m *eventsModel) Update(msg tea.Msg) tea.Cmd {
 }
 
 // View returns the content of the pane for w × h cells.
-func (m *eventsModel) View(w, h int) paneBody {
-	switch m.panes.eventsView {
+func (m *eventsModel) View(w, h int) panelBody {
+	switch m.panel.view {
 	case failoverLanes:
 		return m.failoverBody(w, h)
 	case beliefGrid:
@@ -74,7 +61,7 @@ func (m *eventsModel) View(w, h int) paneBody {
 
 func (m *eventsModel) title() string {
 	lang := m.common.Lang
-	switch m.panes.eventsView {
+	switch m.panel.view {
 	case failoverLanes:
 		return fmt.Sprintf("%s %d", i18n.FailoversTitle.In(lang), m.seen.failoverCount())
 	case beliefGrid:
@@ -87,39 +74,18 @@ func (m *eventsModel) title() string {
 	return fmt.Sprintf("%s %d", i18n.EventsPaneTitle.In(lang), m.seen.timeline.droppedCount+len(m.seen.timeline.events))
 }
 
-// hints returns the keys of the views that currently have something to show.
-func (m *eventsModel) hints(k page.KeyMap) []key.Binding {
-	hints := m.axisHints()
+// hints returns the keys of the open view.
+func (m *eventsModel) hints() []key.Binding {
 	switch {
-	case m.panes.focus != eventsPane || m.panes.eventsView != eventList:
+	case m.panel.view != eventList:
+		return m.axisHints()
 	case m.showDetails:
-		hints = append(hints, widget.KeyHint("←", i18n.HideDetails.In(m.common.Lang)))
-	default:
-		hints = append(hints, widget.KeyHint("→", i18n.ShowDetails.In(m.common.Lang)))
+		return []key.Binding{widget.KeyHint("←", i18n.HideDetails.In(m.common.Lang))}
 	}
-	add := func(a page.Action, f eventsView, matters bool, label string) {
-		if m.panes.eventsView == f && m.panes.eventsViewVisible() { // first, since a narrow footer drops the last hints
-			hints = slices.Insert(hints, 0, k.FooterHint(m.common.Lang, a, i18n.CloseView.In(m.common.Lang)))
-		} else if matters {
-			hints = append(hints, k.FooterHint(m.common.Lang, a, label))
-		}
-	}
-	add(page.ToggleFailoverLanes, failoverLanes, m.hasFailoverToShow(), i18n.LanesKeyLabel.In(m.common.Lang))
-	add(page.ToggleEvents, eventList, m.panes.eventsView == eventList, i18n.EventsHelp.In(m.common.Lang))
-	add(page.ToggleBeliefs, beliefGrid, m.seen.inCluster() && (m.panes.focus == eventsPane || beliefs.HasDisagreement(m.seen.view)), i18n.BeliefsKeyLabel.In(m.common.Lang))
-	add(page.ToggleReplicationView, replicationView, m.panes.eventsView == replicationView, i18n.ReplicationKeyLabel.In(m.common.Lang))
-	return hints
+	return []key.Binding{widget.KeyHint("→", i18n.ShowDetails.In(m.common.Lang))}
 }
 
-// replicationHint returns the key that shows how far a replica has fallen behind its master.
-func (m *eventsModel) replicationHint(k page.KeyMap) []key.Binding {
-	if m.panes.eventsView == replicationView || !m.seen.hasDisconnectedReplica() {
-		return nil
-	}
-	return []key.Binding{k.FooterHint(m.common.Lang, page.ToggleReplicationView, i18n.ReplicationKeyLabel.In(m.common.Lang))}
-}
-
-// takesArrows reports whether the arrows to the left and right belong to the events pane.
+// takesArrows reports whether the arrows to the left and right belong to the panel.
 func (m *eventsModel) takesArrows() bool {
-	return m.panes.focus == eventsPane && (m.panes.eventsView == eventList || m.panes.eventsView == slotMap || m.panes.eventsView == failoverLanes && m.failoverAxis.TimePerCell > 0)
+	return m.panel.view == eventList || m.panel.view == failoverLanes && m.failoverAxis.TimePerCell > 0
 }

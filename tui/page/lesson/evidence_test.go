@@ -211,7 +211,7 @@ func (r *lessonReader) wantLastReply(screen []string) error {
 	}
 	place := screen[len(screen)-3 : len(screen)-2] // the edge of the pane
 	if r.common.Width > page.MinWidth {
-		place = screen[r.m.ConsoleTop() : len(screen)-2]
+		place = screen[0 : len(screen)-2]
 	}
 	if text := compact(place...); len(lines) > 0 && !strings.Contains(text, beginning(lines[0])) && !strings.Contains(text, beginning(lines[len(lines)-1])) {
 		return fmt.Errorf("the reply to %q is not on the screen", r.lastTyped.Cmd.Line)

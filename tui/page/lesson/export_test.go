@@ -15,7 +15,12 @@ func (m *Model) RecheckMsg() tea.Msg {
 func (m *Model) RequestView() tea.Cmd { return m.step.requestView(false) }
 
 // SkipReplay ends an election's slow motion, if there is one.
-func (m *Model) SkipReplay() { m.handleElectionKey("enter") }
+func (m *Model) SkipReplay() {
+	if m.stage.replay.showsFrame {
+		m.stage.skipReplay()
+		m.releaseVerdicts()
+	}
+}
 
 // Frame is what the panes say at one moment, whatever the layout.
 type Frame struct {
@@ -32,7 +37,7 @@ func (m *Model) Frame() Frame {
 	now.stage.replay.showsFrame = false // the present, also during slow motion
 	m = &now
 	shown := m.events
-	shown.panes = &paneSet{eventsView: failoverLanes}
+	shown.panel = &panelState{view: failoverLanes}
 	f := Frame{View: m.seen.view, Title: shown.title(), Program: m.program.View(w), Picture: m.stage.drawTopology(w, h)}
 	f.Status, _ = m.statusText()
 	b := m.events.failoverBody(w, h)

@@ -8,13 +8,8 @@ import (
 	"redislab/tui/widget"
 )
 
-// hasFailoverToShow reports whether the lanes have something to show: a failover, or a failed master without one.
-func (m *eventsModel) hasFailoverToShow() bool {
-	return m.seen.hasAutoFailover() && (m.seen.masterFailing() || m.panes.focus == eventsPane || len(m.seen.failovers()) > 0)
-}
-
 // failoverBody draws the lanes of the failovers. If a failover is missing, it says why.
-func (m *eventsModel) failoverBody(w, h int) paneBody {
+func (m *eventsModel) failoverBody(w, h int) panelBody {
 	t, lang := m.common.Theme, m.common.Lang
 	all := m.seen.failovers()
 	lines := lanes.Draw(all, m.seen.view, t, lang, w)
@@ -49,7 +44,7 @@ func lastIndex(lines []string, want string) int {
 // handleAxisKey handles the keys that show the latest failover to scale, zoom and scroll.
 func (m *eventsModel) handleAxisKey(pressed string, w int) bool {
 	all := m.seen.failovers()
-	if m.panes.eventsView != failoverLanes || m.panes.focus != eventsPane || len(all) == 0 {
+	if m.panel.view != failoverLanes || len(all) == 0 {
 		return false
 	}
 	last := all[len(all)-1]
@@ -74,7 +69,7 @@ func (m *eventsModel) handleAxisKey(pressed string, w int) bool {
 func (m *eventsModel) axisHints() []key.Binding {
 	lang := m.common.Lang
 	switch {
-	case m.panes.eventsView != failoverLanes || m.panes.focus != eventsPane || len(m.seen.failovers()) == 0:
+	case m.panel.view != failoverLanes || len(m.seen.failovers()) == 0:
 		return nil
 	case m.failoverAxis.TimePerCell == 0:
 		return []key.Binding{widget.KeyHint("+", i18n.LaneToScale.In(lang))}

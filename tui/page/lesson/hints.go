@@ -1,13 +1,11 @@
 package lesson
 
 import (
-	"fmt"
-	"slices"
 	"time"
 
 	"redislab/exercises/kit"
 	"redislab/tui/i18n"
-	"redislab/tui/widget"
+	"redislab/tui/internal/transcript"
 )
 
 // stepEffort records how a step has gone so far. It survives a restart of the step.
@@ -32,7 +30,7 @@ func (m *stepModel) commandsHidden() bool { return m.ex.Challenge || m.showsGoal
 
 // showsGoalOnly reports whether the learner sees the goal instead of the step's text.
 func (m *stepModel) showsGoalOnly() bool {
-	return m.mode == kit.Goal && !m.ex.Challenge && m.hasLearnerTask()
+	return m.mode == kit.Goal && !m.ex.Challenge && m.current().Solvable()
 }
 
 // solutionHidden reports whether the learner has still to find out what to type.
@@ -49,24 +47,28 @@ func (m *stepModel) hintsShown() int {
 	return m.state().effort.hintsAsked
 }
 
-// goalLines lists what will be checked. In Goal mode this replaces the step's text.
-func (m *stepModel) goalLines(w int) []string {
-	if m.phase == phasePredicting { // the checks would often give away the answer
-		return nil
+// writeTask says what to reach if the commands are hidden, with the hints that the learner has had before a reset. The
+// goal follows the prediction, since it would often give the answer away.
+func (m *stepModel) writeTask() {
+	if !m.commandsHidden() {
+		return
 	}
-	lines := []string{m.common.Theme.Bold.Render(i18n.YourGoal.In(m.common.Lang))}
+	from := m.log.Next()
+	if m.hidesSymptoms() {
+		m.writeText()
+	}
+	if m.log.HasUnread() {
+		from = m.state().entries.heading + 1
+	}
+	m.say(transcript.Strong, i18n.YourGoal)
 	for _, c := range m.current().Checks {
-		lines = append(lines, widget.Indent("  ○ ", widget.WrapLines(m.run.expandPlaceholders(c.Name.In(m.common.Lang)), w-4))...)
+		m.log.Add(transcript.Message{Mark: "  ○ ", Text: m.expand(c.Name)})
 	}
-	return lines
-}
-
-// visibleCommands returns the commands that the learner may see.
-func (m *stepModel) visibleCommands() []kit.Cmd {
-	if m.solutionHidden() {
-		return nil
+	for n := range m.state().effort.hintsAsked {
+		m.writeHint(n + 1)
 	}
-	return m.run.session.Commands()
+	m.writeNextHelp()
+	m.log.Present(from)
 }
 
 // askHint shows the next hint.
@@ -76,53 +78,47 @@ func (m *stepModel) askHint() {
 		return
 	}
 	m.state().effort.hintsAsked++
-	m.suggestCommands()
-	m.showStepText(m.index)
-	m.panes.scrollTo(stepPane, offsetAtEnd)
+	from := m.log.Next()
+	m.writeHint(m.state().effort.hintsAsked)
+	m.writeNextHelp()
+	m.log.Follow()
+	m.log.Present(from)
 }
 
-func (m *stepModel) hintHeading(number int) string {
-	return m.common.Theme.Bold.Render(fmt.Sprintf(i18n.HintNOfMFmt.In(m.common.Lang), number, len(m.current().Hints)))
+// writeHint adds what the learner gets for asking the nth time.
+func (m *stepModel) writeHint(n int) {
+	hints, number := m.current().Hints, n
+	if m.showsGoalOnly() {
+		number--
+	}
+	m.writeProse()
+	if number >= 1 && number <= len(hints) {
+		m.say(transcript.Strong, format(i18n.HintNOfMFmt, number, len(hints)))
+		m.log.Add(m.prose(hints[number-1]))
+	}
+	if n == 1 {
+		m.log.Add(transcript.Offer{Label: i18n.TryLabel, Commands: m.looks()})
+	}
 }
 
-// newestHintStart returns where in hintLines the latest hint begins. After the last hint, the commands at the end are the news.
-func (m *stepModel) newestHintStart(lines []string) int {
+// writeNextHelp says how to get further.
+func (m *stepModel) writeNextHelp() {
 	if !m.solutionHidden() {
-		return len(lines)
+		return
 	}
-	return max(0, slices.Index(lines, m.hintHeading(m.hintsShown())))
-}
-
-// hintLines returns the hints that the learner has asked for, and how to get more. After the last hint it shows the commands to type.
-func (m *stepModel) hintLines(w int) (lines []string) {
-	lang, hints, told := m.common.Lang, m.current().Hints, m.hintsShown()
-	for i, h := range hints[:max(0, min(told, len(hints)))] {
-		lines = append(lines, m.hintHeading(i+1))
-		lines = append(lines, m.common.Markdown.Lines(h.In(m.common.Lang), w)...)
+	next := i18n.FindCausePrompt
+	switch {
+	case m.hintsShown() == len(m.current().Hints):
+		next = i18n.LastHintOffer
+	case m.ex.Searchable:
+		next = i18n.CauseFaultsPrompt
+	case m.showsGoalOnly():
+		next = i18n.GoalModePrompt
 	}
-	if m.solutionHidden() {
-		next := i18n.FindCausePrompt.In(lang)
-		if m.showsGoalOnly() {
-			next = i18n.GoalModePrompt.In(lang)
-		}
-		if m.ex.Searchable {
-			next = i18n.CauseFaultsPrompt.In(lang)
-		}
-		if told == len(hints) {
-			next = i18n.LastHintOffer.In(lang)
-		}
-		if m.ex.Challenge {
-			next += fmt.Sprintf(i18n.HintCost.In(lang), hintCost)
-		}
-		if len(lines) > 0 {
-			lines = append(lines, "")
-		}
-		return append(lines, widget.WrapLines(next, w)...)
+	if m.ex.Challenge {
+		next = format(i18n.WithHintCost, next, hintCost)
 	}
-	if len(m.run.session.Commands()) == 0 { // commands alone do not solve the step
-		return append(lines, widget.WrapLines(i18n.SolveHint.In(lang), w)...)
-	}
-	return m.appendCommands(lines, i18n.TypeCommandsHeading.In(lang), m.run.session.Commands(), w)
+	m.say(transcript.Quiet, next)
 }
 
 // The full score of a challenge and the deductions.
@@ -140,11 +136,13 @@ func (h stepEffort) points(took time.Duration) int {
 	return max(0, fullScore-hintCost*h.hintsAsked-failedTryCost*h.failedTries-int(took.Minutes()))
 }
 
-// scoreLine says how the challenge went.
-func (m *stepModel) scoreLine() string {
+// score says how the challenge went.
+func (m *stepModel) score() kit.Text {
 	st := m.state()
 	if st.solvedByLab {
-		return i18n.SolvedByLab.In(m.common.Lang)
+		return i18n.SolvedByLab
 	}
-	return fmt.Sprintf(i18n.ChallengeScoreFmt.In(m.common.Lang), st.effort.points(st.duration), fullScore, int(st.duration.Minutes()), int(st.duration.Seconds())%60, st.effort.hintsAsked, st.effort.failedTries)
+	effort, seconds := st.effort, int(st.duration.Seconds())
+	return format(i18n.ChallengeScoreFmt,
+		effort.points(st.duration), fullScore, seconds/60, seconds%60, effort.hintsAsked, effort.failedTries)
 }

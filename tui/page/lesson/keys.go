@@ -1,249 +1,217 @@
 package lesson
 
 import (
+	"fmt"
+	"strings"
+
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/tui/i18n"
+	"redislab/tui/internal/transcript"
 	"redislab/tui/page"
 )
 
-// handleKey handles one key, or pasted text.
+// handleKey passes a key, or pasted text, to what is open on top. If nothing is, the key is for the prompt.
 func (m *Model) handleKey(msg tea.KeyMsg) tea.Cmd {
 	if m.run.own.isSaving {
 		m.run.own.heldKeys = append(m.run.own.heldKeys, msg)
 		return nil
 	}
+	w := m.readWindow() // before the notice goes, which changes the room
 	m.notice.clear()
 	m.step.dismissError()
-	if cmd, taken := m.catchStrayTyping(msg); taken {
-		return cmd
-	}
-	return tea.Batch(m.releaseHeldKeys(), m.dispatchKey(msg))
-}
-
-// dispatchKey passes a key to the part that it is for. An open menu comes first, then the console, then the page.
-func (m *Model) dispatchKey(msg tea.KeyMsg) tea.Cmd {
-	if m.inspector != nil && m.panes.pager == nil && m.step.phase != phaseClosing {
-		return m.handleInspectorKey(msg)
-	}
-	m.step.noteKeyPress()
 	switch {
 	case m.step.phase == phaseClosing:
 		return nil
-	case m.panes.pager != nil:
+	case m.panel.pager != nil:
 		return m.handlePagerKey(msg)
 	case m.menus.isOpen():
-		return m.handleMenuKey(msg)
+		return m.handleMenuKey(halfWidth(msg))
+	case m.inspector != nil:
+		return m.handleInspectorKey(msg)
+	case m.panel.mapHasKeys:
+		return m.handleSlotKey(msg)
 	}
-	if cmd, taken := m.handleElectionKey(msg.String()); taken {
-		return cmd
-	}
-	switch {
-	case (m.panes.focus != consolePane || m.console.Empty()) && m.run.handlePaceKey(msg.String()):
-		return nil
-	case m.slotsFocused():
-		if cmd, taken := m.handleSlotKey(msg); taken {
+	if m.console.Empty() && !m.console.Asking() && !msg.Paste {
+		if cmd, ok := m.handleEmptyPromptKey(halfWidth(msg).String(), w); ok {
 			return cmd
 		}
 	}
-	switch {
-	case msg.String() == "esc" && m.handleEscape():
-		return nil
-	case msg.String() == "esc" && (m.step.phase == phaseStarting || m.step.phase == phaseStartFailed):
-		return m.leave()
-	case m.panes.focus == consolePane && (!m.panes.watchingConsole() || msg.Paste || msg.Type != tea.KeyRunes && msg.Type != tea.KeySpace): // if the lab types there, the learner only watches, and letters are keys
-		return m.handleConsoleKey(msg)
-	case m.step.phase == phasePredicting && !m.run.busy() && m.handleChoiceKey(msg.String()):
-		return nil
-	}
-	switch msg.String() {
-	case "h":
-		return m.handleLeftRight(tea.KeyMsg{Type: tea.KeyLeft})
-	case "l":
-		at := m.step.reading
-		cmd := m.handleLeftRight(tea.KeyMsg{Type: tea.KeyRight})
-		if m.step.reading == at && m.panes.focus != eventsPane {
-			m.notice.say(i18n.SwitchLanguageHint) // l had this meaning in older versions
-		}
-		return cmd
-	}
-	if _, ok := m.console.Next(); ok && msg.Type == tea.KeyRight && !m.step.showsEarlier() && m.panes.focus != eventsPane {
-		m.panes.setFocus(consolePane) // the status line says that this key fills in the command
-		return m.handleConsoleKey(msg)
-	}
-	return m.handleLeftRight(msg)
+	return m.handlePromptKey(msg, w)
 }
 
-// handleElectionKey offers a key to the stage, unless the focused pane needs it.
-func (m *Model) handleElectionKey(pressed string) (tea.Cmd, bool) {
-	if m.run.session == nil || m.panes.focus == consolePane && !m.console.Empty() || m.events.takesArrows() && !m.stage.replay.showsFrame && pressed != " " {
+// readWindow returns the transcript's window. If that is on the screen, it counts as read.
+func (m *Model) readWindow() transcript.Window {
+	w := m.window()
+	if m.showsTranscript() && !m.step.pause.isOn {
+		w.MarkRead()
+	}
+	return w
+}
+
+// halfWidth returns the ASCII key for what a Chinese input method sends in its place.
+func halfWidth(msg tea.KeyMsg) tea.KeyMsg {
+	if msg.Type != tea.KeyRunes || len(msg.Runes) != 1 {
+		return msg
+	}
+	r := msg.Runes[0]
+	switch {
+	case r == '、':
+		r = '/'
+	case r == '【':
+		r = '['
+	case r == '】':
+		r = ']'
+	case r >= '！' && r <= '～':
+		r += '!' - '！'
+	}
+	msg.Runes = []rune{r}
+	return msg
+}
+
+// handleEmptyPromptKey handles the keys that begin no command. It reports whether the key was one of them.
+func (m *Model) handleEmptyPromptKey(key string, w transcript.Window) (cmd tea.Cmd, ok bool) {
+	if !m.stage.replay.showsFrame && m.handlePanelKey(key) {
+		return nil, true
+	}
+	if cmd, ok := m.stage.handleReplayKey(key); ok {
+		return tea.Batch(cmd, m.releaseVerdicts()), true
+	}
+	isAsking := m.step.phase == phasePredicting && !m.run.busy()
+	direction := map[string]int{"up": -1, "down": 1}[key]
+	switch {
+	case key == "/":
+		m.openActionMenu()
+	case key == "?":
+		return page.Send(page.ToggleHelp{}), true
+	case key == "tab" && m.panel.view == slotMap:
+		m.panel.mapHasKeys = true
+	case key == "tab" || key == "right":
+		if c, ok := m.step.suggestion(); ok {
+			m.console.SetLine(c.Input())
+		}
+	case key == " ":
+		w.Scroll(pageRows(w))
+	case direction != 0 && !w.ShowsEnd():
+		w.Scroll(direction)
+	case direction != 0 && isAsking:
+		m.step.moveChoice(direction)
+	case isAsking && len(key) == 1 && key >= "0" && key <= "9":
+		return m.answer(int(key[0])-'1', w), true
+	default:
 		return nil, false
 	}
-	cmd, taken := m.stage.handleReplayKey(pressed, m.canPauseElection())
-	return tea.Batch(cmd, m.releaseVerdicts()), taken
+	return nil, true
 }
 
-// canPauseElection reports whether space pauses an election rather than scrolling the text.
-func (m *Model) canPauseElection() bool {
-	return m.stage.electionInProgress() && (m.run.busy() || m.step.ex.Free || !m.hasUnreadText())
-}
+// pageRows returns how far a page key scrolls. One line stays, so that the reader finds their place.
+func pageRows(w transcript.Window) int { return max(1, w.Height()-1) }
 
-// handleLeftRight handles the arrows to the left and right, which mean something else in some panes, and all other keys of the page.
-func (m *Model) handleLeftRight(msg tea.KeyMsg) tea.Cmd {
-	if key := msg.String(); m.panes.focus == eventsPane && m.panes.eventsView == eventList && (key == "right" || key == "left") {
-		m.events.toggleEventDetails(key == "right")
-		return nil
-	}
-	if w, _ := m.applied.events.inner(); m.events.handleAxisKey(msg.String(), w) {
-		return nil
-	}
-	return m.handleAction(m.step.keys.Match(msg))
-}
-
-// handleEscape cancels the current operation, or else leaves the console or closes the view. It never leaves a running lesson, because one
-// press too many would then cost the lab. It returns false if there was nothing to end.
-func (m *Model) handleEscape() bool {
+// answer takes the choice with an index, if the question is on the screen. Otherwise it leads there.
+func (m *Model) answer(choice int, w transcript.Window) tea.Cmd {
+	count := len(m.step.current().Question.Choices)
 	switch {
-	case m.panes.focus == consolePane && m.console.Interrupt():
-		return true
-	case m.run.busy() && m.run.op != opStart && m.run.cancelOp != nil:
-		m.run.cancelOp()
-		return true
-	case m.panes.focus == consolePane:
-		if _, ok := m.pageKeyOnPrompt(); ok { // it was meant as a key
-			m.console.SetLine("")
-		}
-		m.panes.setFocus(stepPane)
-		return true
-	case m.panes.focus == eventsPane && !m.panes.projectorMode:
-		m.panes.toggleEventsView(m.panes.eventsView)
-		return true
+	case !m.showsTranscript():
+		m.uncoverTranscript()
+	case w.IsScrolled():
+		m.log.Follow()
+	case !w.ShowsEnd():
+		w.ReadOn()
+	case m.step.mustReset(): // the status says why
+	case choice < 0 || choice >= count:
+		m.notice.set(fmt.Sprintf(i18n.PredictPrompt.In(m.common.Lang), count))
+	default:
+		return m.step.submitPrediction(choice)
 	}
-	return false
+	return nil
 }
 
-func (m *Model) handleConsoleKey(msg tea.KeyMsg) tea.Cmd {
+func (m *Model) handlePromptKey(msg tea.KeyMsg, w transcript.Window) tea.Cmd {
 	switch msg.String() {
+	case "enter":
+		return m.pressEnter(w)
+	case "esc":
+		m.handleEscape(w)
 	case "tab":
-		if !m.console.Empty() {
-			return m.run.tagWithSession(m.console.Complete())
-		}
-		m.panes.nextPane(1)
-		return nil
-	case "shift+tab":
-		m.panes.nextPane(-1)
-		return nil
+		return m.run.tagWithSession(m.console.Complete())
 	case "f1":
 		return page.Send(page.ToggleHelp{})
-	case "enter":
-		if m.console.Empty() && !m.console.Busy() {
-			return m.checkOnEmptyLine()
-		}
-		if b, ok := m.pageKeyOnPrompt(); ok {
-			m.console.SetLine("")
-			return m.handleAction(b.Action)
-		}
-		if m.step.rejectEarlyCommand(m.console.Addressed()) {
-			return nil // the line stays on the prompt until it is its turn
-		}
+	case "ctrl+o":
+		m.unfold()
+	case "pgup":
+		w.Scroll(-pageRows(w))
+	case "pgdown":
+		w.Scroll(pageRows(w))
+	case "shift+up":
+		w.Scroll(-1)
+	case "shift+down":
+		w.Scroll(1)
+	default:
+		return m.console.Update(msg)
 	}
-	if m.run.session == nil {
-		return nil
+	return nil
+}
+
+// sendLine enters the typed line. A few words are for the page.
+func (m *Model) sendLine() tea.Cmd {
+	word := strings.ToLower(strings.TrimSpace(m.console.Line()))
+	cannotRun := m.console.Busy() || len(m.console.Waiting()) > 0 || !m.run.isUp()
+	switch {
+	case m.console.Asking():
+	case word == "q", word == "quit" && cannotRun: // otherwise, quit may end a redis-cli
+		m.console.SetLine("")
+		return m.leave()
+	case word == "help":
+		m.console.SetLine("")
+		return page.Send(page.ToggleHelp{})
+	case m.console.Streaming():
+		m.console.Cancel()
 	}
-	cmd := m.console.Update(msg)
-	m.console.restoreFirstLetter()
-	if s := m.run.session; msg.Type == tea.KeyEnter && m.step.phase == phasePlayground && cmd != nil { // the learner may want to go back
+	m.uncoverTranscript()
+	m.step.beginTurn()
+	cmd, s := m.console.Update(tea.KeyMsg{Type: tea.KeyEnter}), m.run.session
+	if m.step.phase == phasePlayground && cmd != nil { // the learner may want to go back
 		return func() tea.Msg { s.SaveCheckpoint(); return cmd() }
 	}
 	return cmd
 }
 
-// pageKeyOnPrompt returns the page's key whose letter is all that stands on the prompt. Enter then uses that key, so that a text can say
-// "press o" wherever the focus is.
-func (m *Model) pageKeyOnPrompt() (b page.Binding, ok bool) {
-	line := m.console.Line()
-	if m.panes.focus != consolePane || len(line) != 1 || m.console.Busy() || m.menus.isOpen() {
-		return b, false
-	}
-	for _, b := range m.step.keys.Without(page.OpenConsole) {
-		if b.Help().Key == line {
-			return b, true
-		}
-	}
-	return b, false
-}
-
-// checkOnEmptyLine is for an empty line in the console.
-func (m *Model) checkOnEmptyLine() tea.Cmd {
-	if m.step.phase == phasePlayground { // in a playground there is nothing to check
-		return nil
-	}
-	return m.primaryAction()
-}
-
-// handleChoiceKey moves the cursor in the choices of a prediction, or picks a choice by its number. The arrows scroll the text first, as far as
-// it goes. A number also works from another pane while the choices are visible; there the arrows only scroll. It returns false for all
-// other keys, such as enter, which answers.
-func (m *Model) handleChoiceKey(key string) bool {
-	here := m.panes.focus == stepPane
-	if !here && !m.panes.sideBySide() || m.step.showsEarlier() {
-		return false
-	}
-	n := len(m.step.current().Question.Choices)
+// handleEscape closes or cancels one thing. It never leaves, because one press too many would then cost the lab.
+func (m *Model) handleEscape(w transcript.Window) {
 	switch {
-	case here && (key == "up" || key == "k"):
-		if m.step.choiceCursor > 0 || !m.scrollText(-1) {
-			m.step.choose((m.step.choiceCursor + n - 1) % n)
-		}
-	case here && (key == "down" || key == "j"):
-		if !m.scrollText(1) {
-			m.step.choose((m.step.choiceCursor + 1) % n)
-		}
+	case !m.console.Empty() && !m.console.Asking():
+		m.console.SetLine("")
+	case m.showsProjector():
+		m.panel.projector = projectorOff
+	case m.panel.view != noPanel:
+		m.panel.close()
+	case w.IsScrolled():
+		m.log.Follow()
+	case m.console.Interrupt():
+	case m.run.session == nil:
+		m.menus.askToLeave(m.step.ex.Free, m.leaveNow)
+	case m.run.busy() && m.run.cancelOp != nil:
+		m.run.cancelOp()
 	default:
-		if len(key) != 1 || key[0] < '1' || int(key[0]-'1') >= n {
-			return false
-		}
-		m.step.choose(int(key[0] - '1'))
-		m.panes.scrollTo(stepPane, offsetAtEnd)
+		m.notice.say(i18n.HowToLeave)
 	}
-	return true
 }
 
 func (m *Model) handleMenuKey(msg tea.KeyMsg) tea.Cmd {
-	cmd, hasPicked := m.menus.Update(msg)
-	if hasPicked {
-		m.console.forgetLetters() // the letter was meant for the menu
+	action := m.step.keys().Match(msg)
+	if m.menus.top().listsActions && action != page.NoAction { // also one that isn't listed now, which then says why
+		m.menus.closeAll()
+		return m.handleAction(action)
 	}
+	cmd := m.menus.Update(msg)
 	if m.run.own.asksToMove && !m.menus.isOpen() {
 		return m.leaveNow()
 	}
 	return cmd
 }
 
-// slotsFocused reports whether keys go to the slot map.
-func (m *Model) slotsFocused() bool {
-	return m.panes.eventsView == slotMap && m.panes.focus == eventsPane && !m.menus.isOpen()
-}
-
-// handleSlotKey passes a key to the slot map. It returns false if the key is for the page.
-func (m *Model) handleSlotKey(msg tea.KeyMsg) (tea.Cmd, bool) {
-	line, taken := m.events.slots.HandleKey(msg)
-	switch {
-	case !taken && msg.String() == "esc":
-		m.panes.setProjector(false)
-		return m.toggleSlots(), true
-	case !taken:
-		return nil, false
-	case line != "" && m.run.busy():
-		m.notice.say(i18n.NotPossibleNow)
-		return nil, true
-	case line != "":
-		return m.step.runLabCommand(line), true
-	}
-	return m.events.querySlots(false, false), true
-}
-
-// Interrupt handles ctrl+c. In the console it cancels a command or clears the line. Elsewhere it asks whether to leave, and a second ctrl+c ends the program.
+// Interrupt handles ctrl+c. It cancels a command, clears the line or closes what is open. Otherwise it asks whether to
+// leave, and a second ctrl+c ends the program.
 func (m *Model) Interrupt() tea.Cmd {
 	m.notice.clear()
 	switch {
@@ -253,21 +221,19 @@ func (m *Model) Interrupt() tea.Cmd {
 		return m.saveOnLeaving(func() tea.Cmd { return page.Send(page.Quit{}) })
 	case m.run.own.asksToMove:
 		return m.leaveNow()
-	case m.panes.pager != nil:
-		m.panes.closePager()
+	case m.panel.pager != nil:
+		m.panel.closePager()
 	case m.menus.isOpen():
 		m.menus.closeAll()
 	case m.inspector != nil:
 		return m.handleInspectorKey(tea.KeyMsg{Type: tea.KeyEsc})
+	case m.console.Cancel():
+	case !m.console.Empty():
+		m.console.SetLine("")
 	case m.run.session == nil || m.step.phase == phaseFinished:
 		return m.leave()
-	case m.panes.focus != consolePane || m.panes.watchingConsole(): // it asks even where q does not, because the key may have been meant for something else
+	default: // it asks even where q does not, because the key may have been meant for something else
 		m.menus.askToLeave(m.step.ex.Free, m.leaveNow)
-	case m.console.Cancel():
-	case m.console.Empty():
-		m.notice.say(i18n.EmptyLineHint)
-	default:
-		m.console.SetLine("")
 	}
 	return nil
 }

@@ -60,7 +60,7 @@ type labRun struct {
 	stopSession  context.CancelFunc
 	unsubscribe  func()
 	inbox        *inbox
-	pacer        *typingPacer
+	gate         *replayGate
 	replaying    *atomic.Int64 // the number of the step that the start repeats now; 0 for none
 	own          ownNodes
 
@@ -74,7 +74,7 @@ type labRun struct {
 func (r *labRun) reset() {
 	r.ctx, r.stopSession = context.WithCancel(context.Background())
 	r.sessionToken, r.op, r.replaying = new(byte), opNone, new(atomic.Int64)
-	r.inbox, r.pacer, r.spinner = newInbox(), newTypingPacer(), newSpinner()
+	r.inbox, r.gate, r.spinner = newInbox(), new(replayGate), newSpinner()
 }
 
 // start opens a session and takes its lab to a step. A startedMsg follows.
@@ -133,7 +133,7 @@ func (r *labRun) setSession(s Session, keeper *kept.Keeper) {
 		r.own.start = keeper.Start()
 	}
 	s.Observe(r.inbox.addProgress)
-	s.Pace(r.pacer.wait)
+	s.Pace(r.gate.wait)
 	events, unsubscribe := s.Subscribe()
 	r.unsubscribe = unsubscribe
 	go r.inbox.watchEvents(events)
@@ -161,7 +161,6 @@ func (r *labRun) beginOperation(op operation, free <-chan struct{}, f func(conte
 	ctx, cancel := context.WithCancel(r.ctx)
 	r.op, r.cancelOp = op, cancel
 	r.opGen++
-	r.pacer.setRunning(kit.Cmd{})
 	opGen, s := r.opGen, r.session
 	return r.withSpinner(func() tea.Msg {
 		defer cancel()
@@ -181,6 +180,14 @@ func (r *labRun) isUp() bool { return r.session != nil && r.op != opClose }
 
 // isIdle reports whether the lab can take an operation.
 func (r *labRun) isIdle() bool { return r.session != nil && !r.busy() }
+
+// lab returns the running lab, or nil if the session has none.
+func (r *labRun) lab() *lab.Lab {
+	if s, ok := r.session.(interface{ Lab() *lab.Lab }); ok {
+		return s.Lab()
+	}
+	return nil
+}
 
 // clock returns the lab's clock, if a lab runs and its clock can be controlled.
 func (r *labRun) clock() (lab.ControlClock, bool) {
@@ -262,7 +269,7 @@ func (r *labRun) clockPausedNote() string {
 	if !r.clockPaused() {
 		return ""
 	}
-	return " — " + i18n.ClockPausedMark.In(r.common.Lang) + " (t)"
+	return " — " + i18n.ClockPausedMark.In(r.common.Lang) + " (/t)"
 }
 
 // isFastForwarding reports whether somebody has made the lab's clock run fast, and so doesn't want to watch.

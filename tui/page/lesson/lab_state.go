@@ -10,7 +10,7 @@ import (
 	"redislab/tui/topo"
 )
 
-// labState is what the page has seen of the lab. All parts read the same one, so that all panes show the same moment.
+// labState is what the page has seen of the lab. All parts read the same one, so that all parts show the same moment.
 type labState struct {
 	topologySpec lab.Topology // the lesson's topology
 	view         lab.View

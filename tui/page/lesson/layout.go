@@ -2,88 +2,81 @@ package lesson
 
 import "redislab/tui/page"
 
-// rect is the size of a pane including its frame.
+// rect is the size of a part of the page, including any frame.
 type rect struct{ w, h int }
 
 func (r rect) inner() (w, h int) { return max(0, r.w-4), max(0, r.h-2) }
 
-// layout has the size of everything on the page. The stage is on top. On a wide screen the step and the checks stand below it, and below
-// them the console or the events pane; a pane that is not shown has the size that it would get. Otherwise one pane fills the rest of the screen.
-//
-// The layout depends on the screen and the lesson's topology, and never on what happens in a step. Only a long step of
-// a walkthrough takes rows from the console. Text that doesn't fit scrolls.
+// layout has the size of everything between the header and the footer. The stage is on top, and its size never depends
+// on what happens in a step. A panel stands beside the transcript, or else above it, or else in its place.
 type layout struct {
-	wide                          bool
-	topo                          rect
-	step, checks, console, events rect
+	stage    rect
+	talk     rect // the step's title, the transcript, the status and the prompt
+	panel    rect
+	isBeside bool
 }
 
-// paneSize returns the size of a pane.
-func (l layout) paneSize(p pane) rect {
-	return [paneCount]rect{stepPane: l.step, checksPane: l.checks, consolePane: l.console, eventsPane: l.events}[p]
-}
+// coversTranscript reports whether the panel leaves room for the prompt only.
+func (l layout) coversTranscript() bool { return l.talk.h < minTalkHeight }
 
 const (
-	headerHeight = 1 // header
-	footerHeight = 2 // status, footer
-)
+	headerHeight = 1
+	footerHeight = 2 // with the line above it: the prompt, or the status
 
-const (
-	minWideWidth, minWideHeight = 120, 40 // from this size on, several panes are visible
-	maxTextWidth                = 100     // of the step's pane: longer lines are hard to read
-	minPaneHeight               = 10      // of the console on a wide screen
-	minConsoleHeight            = 7       // the same, below a long step
-	minWideTextHeight           = 14      // of the step's pane on a wide screen
+	minTalkWidth, minTalkHeight = 60, 8
+	minPanelHeight              = 10
+	figuresWidth                = 40 // of the panel that a playground shows unasked
 )
 
 func (m *Model) layout() layout {
-	w, h := m.common.Width, m.common.Height-headerHeight-footerHeight
-	if m.panes.sideBySide() {
-		return m.wideLayout(w, h)
+	w := m.common.Width
+	l := layout{stage: rect{w, m.stage.height}}
+	h := m.common.Height - headerHeight - l.stage.h - 1
+	l.talk = rect{w, h}
+	switch {
+	case m.panel.view == noPanel:
+		if m.step.hasLoadProgram() && w >= page.MinWidth+figuresWidth {
+			l.panel, l.isBeside = rect{max(figuresWidth, w/3), h}, true
+		}
+	case w >= page.MinWidth+minTalkWidth:
+		l.panel, l.isBeside = rect{max(page.MinWidth, w/2), h}, true
+	case h >= minPanelHeight+minTalkHeight:
+		l.panel = rect{w, h - max(minTalkHeight, h/3)}
+	default:
+		l.panel = rect{w, h - 1}
 	}
-	return m.narrowLayout(w, h)
+	if l.isBeside {
+		l.talk.w -= l.panel.w
+	} else {
+		l.talk.h -= l.panel.h
+	}
+	return l
 }
 
-func (m *Model) narrowLayout(w, h int) layout {
-	limit := (h + 1) / 2
-	if !m.seen.hasAutoFailover() && !m.step.hasLoadProgram() { // there is no election to caption, and no program to show
-		limit = h / 3
+// stageHeightLimit returns how many rows the stage may take.
+func (m *Model) stageHeightLimit() int {
+	h := m.common.Height - headerHeight - footerHeight
+	if m.seen.hasAutoFailover() || m.step.hasLoadProgram() {
+		return (h + 1) / 2
 	}
-	top := m.stage.heightWithin(w, limit)
-	below := rect{w, h - top}
-	return layout{topo: rect{w, top}, step: below, checks: below, console: below, events: below}
+	return h * 3 / 8 // there is no election to caption, and no program to show
 }
 
-func (m *Model) wideLayout(w, h int) layout {
-	small := m.narrowLayout(page.MinWidth, page.MinHeight-headerHeight-footerHeight).console.h // a larger screen never shows less
-	top := m.stage.heightWithin(w, min(h*9/20, h-minWideTextHeight-min(small, minPaneHeight)))
-	low := rect{w, max(small, (h-top)*2/5)}
-	left, text := min(maxTextWidth, w*7/12), h-top-low.h
-	if m.common.Walk != nil { // it has a section's summary to show too, and long commands
-		left = max(left, page.MinWidth)
-	}
-	if m.common.Walk != nil && !m.panes.eventsViewVisible() {
-		textWidth, rows := rect{left, text}.inner()
-		borrowed := max(0, min(m.step.rowsToRead(textWidth)-rows, low.h-minConsoleHeight))
-		text, low.h = text+borrowed, low.h-borrowed
-	}
-	if m.panes.consoleBesideEvents() {
-		low.w = w / 2
-	}
-	return layout{
-		wide: true, topo: rect{w, top}, step: rect{left, text}, checks: rect{w - left, text},
-		console: low, events: rect{max(low.w, w-low.w), low.h},
-	}
+// showsProjector reports whether the view for a wall is on the screen. It gives way to a question and to typing.
+func (m *Model) showsProjector() bool {
+	return m.panel.projector == projectorOn && m.step.phase != phasePredicting && m.console.Empty()
 }
 
-// rowsToRead returns how many rows show the step's text at once with its question, or with its commands.
-func (m *stepModel) rowsToRead(w int) int {
-	if m.run.session == nil {
-		return 0
+func (m *Model) showsTranscript() bool {
+	isCovered := m.panel.pager != nil || m.inspector != nil || m.menus.isOpen()
+	return !isCovered && !m.showsProjector() && !m.layout().coversTranscript()
+}
+
+func (m *Model) uncoverTranscript() {
+	if m.layout().coversTranscript() {
+		m.panel.close()
 	}
-	task := len(m.appendCommands(nil, "", m.run.session.Commands(), w))
-	if m.current().Question != nil {
-		task = max(task, len(m.questionLines(w)))
+	if m.panel.projector == projectorOn {
+		m.panel.projector = projectorPaused
 	}
-	return len(m.introLines(w)) + len(m.proseLines(w)) + 1 + task
 }

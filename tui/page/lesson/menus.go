@@ -1,8 +1,6 @@
 package lesson
 
 import (
-	"slices"
-
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/tui/i18n"
@@ -31,21 +29,17 @@ func (m *menusModel) closeAll() { m.stack = nil }
 
 func (m *menusModel) asksToLeave() bool { return m.isOpen() && m.top().asksToLeave }
 
-// Update handles a key while a menu is open, and reports whether it picked a line.
-func (m *menusModel) Update(msg tea.KeyMsg) (cmd tea.Cmd, hasPicked bool) {
+// Update handles a key while a menu is open.
+func (m *menusModel) Update(msg tea.KeyMsg) tea.Cmd {
 	menu, picked := m.top().Update(msg)
 	m.top().Menu = menu
-	switch picked {
-	case widget.NothingPicked:
-		if msg.Type == tea.KeyRunes && !slices.ContainsFunc(menu.Items, func(it widget.MenuItem) bool { return it.Key == msg.String() }) {
-			m.closeAll() // the learner is typing a command, and its other letters must not choose anything
-		}
-	case widget.MenuClosed:
+	switch {
+	case picked == widget.MenuClosed || msg.Type == tea.KeyBackspace:
 		m.closeTop()
-	default:
-		return m.top().onPick(picked), true
+	case picked != widget.NothingPicked:
+		return m.top().onPick(picked)
 	}
-	return nil, false
+	return nil
 }
 
 // View draws the menu on top.
@@ -56,8 +50,9 @@ func (m *menusModel) View() []string {
 // openMenu is a menu with the function that runs the choice.
 type openMenu struct {
 	widget.Menu
-	onPick      func(i int) tea.Cmd
-	asksToLeave bool // it asks whether to leave the lesson
+	onPick       func(i int) tea.Cmd
+	asksToLeave  bool // it asks whether to leave the lesson
+	listsActions bool
 }
 
 func (m *menusModel) pushMenu(menu widget.Menu, pick func(i int) tea.Cmd) {

@@ -10,8 +10,8 @@ import (
 	"redislab/lab"
 	"redislab/lab/explore"
 	"redislab/tui/console"
-	"redislab/tui/i18n"
 	"redislab/tui/internal/inspect"
+	"redislab/tui/internal/transcript"
 	"redislab/tui/page"
 )
 
@@ -22,8 +22,9 @@ type Model struct {
 
 	run    *labRun
 	seen   *labState
-	panes  *paneSet
+	panel  *panelState
 	notice *noticeLine
+	log    *transcript.Log
 
 	stage     stageModel
 	step      *stepModel
@@ -37,7 +38,6 @@ type Model struct {
 	rewound          bool                            // this playground began by repeating earlier actions
 	portsNoticeShown bool                            // the learner knows that other programs use the lesson's own ports
 	hasNewEvents     bool                            // something has happened since the last view
-	applied          paneSizes                       // the sizes that the console and the slot map know
 	searchProgress   *atomic.Pointer[explore.Report] // the progress of the search that runs; nil if none does
 	msgAfterClose    tea.Msg                         // the message to send when the lab has shut down
 }
@@ -46,15 +46,15 @@ type Model struct {
 func New(c *page.Common, ex kit.Exercise, step int, open func(kit.Exercise) (Session, error), r ProgressRecorder) *Model {
 	run, seen, notice, mode := &labRun{common: c}, &labState{}, &noticeLine{common: c}, c.ModeFor(ex)
 	m := &Model{common: c, openSession: open, run: run, seen: seen, notice: notice, isResumed: step > 0 && !c.CannotResume}
-	m.console = &consoleModel{common: c, run: run}
-	m.panes = &paneSet{common: c, run: run, console: m.console}
-	m.step = &stepModel{common: c, run: run, panes: m.panes, notice: notice, console: m.console, recorder: r, mode: mode}
+	m.log, m.panel = transcript.New(), &panelState{common: c}
+	m.console = &consoleModel{common: c, run: run, log: m.log}
+	m.step = &stepModel{common: c, run: run, seen: seen, log: m.log, notice: notice, console: m.console}
+	m.step.recorder, m.step.mode = r, mode
 	m.stage = stageModel{common: c, run: run, seen: seen, step: m.step}
 	m.program = programPane{common: c, run: run, seen: seen}
-	m.events = eventsModel{common: c, run: run, seen: seen, panes: m.panes}
+	m.events = eventsModel{common: c, run: run, seen: seen, panel: m.panel}
 	m.menus = &menusModel{common: c, run: run, seen: seen, notice: notice, runCommand: m.step.runLabCommand}
 	m.step.load(ex, step)
-	m.step.keys = m.step.keysNow()
 	m.reset(ex.Topology())
 	return m
 }
@@ -63,12 +63,15 @@ func New(c *page.Common, ex kit.Exercise, step int, open func(kit.Exercise) (Ses
 func (m *Model) reset(topology lab.Topology) {
 	m.run.reset()
 	m.seen.reset(topology)
-	m.panes.reset()
+	m.panel.close()
+	m.panel.closePager()
+	m.log.NewPage()
+	m.log.SkipUnread()
 	m.notice.clear()
 	m.stage.reset()
 	m.step.reset()
 	m.events.reset()
-	m.console.reset()
+	m.console.reset(m.step.admit)
 	m.inspector, m.searchProgress = nil, nil
 	m.SetSize()
 }
@@ -76,49 +79,15 @@ func (m *Model) reset(topology lab.Topology) {
 // Init starts the lab in the background.
 func (m *Model) Init() tea.Cmd { return m.run.start(m.openSession, m.step.ex, m.step.index) }
 
-// Keys returns the page's keys and a title for the help.
-func (m *Model) Keys() (string, page.KeyMap) {
-	if m.step.ex.Free {
-		return i18n.Playground.In(m.common.Lang), m.step.keys
-	}
-	return i18n.HelpLessonHeading.In(m.common.Lang), m.step.keys
-}
-
 // LessonID returns the ID of the current lesson.
 func (m *Model) LessonID() string { return m.step.ex.ID }
 
-// Typing reports whether letters are text at the moment, and not keys.
-func (m *Model) Typing() bool {
-	if m.inspector != nil {
-		return m.inspector.Editing()
-	}
-	return m.panes.focus == consolePane && !m.menus.isOpen() || m.slotsFocused() && m.events.slots.Typing()
-}
-
 // SetSize applies a new size, which it reads from the Common.
 func (m *Model) SetSize() {
-	m.applied = paneSizes{}
-	m.resizePanes()
-	if m.panes.pager != nil {
-		m.panes.pager.SetSize(m.common.Width, m.common.Height-headerHeight-footerHeight)
-	}
-}
-
-type paneSizes struct {
-	console, events rect
-	switches        int // a switch of panes counts as a new size, which scrolls the console to its end
-}
-
-// resizePanes tells the panes that keep their own size if it has changed.
-func (m *Model) resizePanes() {
-	r := m.layout()
-	if m.step.needsReminder() {
-		r.console.h -= reminderHeight
-	}
-	if now := (paneSizes{r.console, r.events, m.panes.switches}); now != m.applied {
-		m.applied = now
-		m.console.SetSize(r.console.inner())
-		m.events.slots.SetSize(r.events.inner())
+	m.stage.fitHeight(m.stageHeightLimit())
+	m.events.slots.SetSize(m.layout().panel.inner())
+	if m.panel.pager != nil {
+		m.panel.pager.SetSize(m.common.Width, m.common.Height-headerHeight-footerHeight)
 	}
 }
 
@@ -165,7 +134,10 @@ func (m *Model) CancelBackgroundWork() {
 // Update handles messages. It drops those of older sessions.
 func (m *Model) Update(msg tea.Msg) tea.Cmd {
 	defer m.step.recordIfChanged()
-	defer m.resizePanes() // what is read decides the layout
+	return tea.Batch(m.dispatch(msg), m.step.saveBeforeRepair(), m.step.advance())
+}
+
+func (m *Model) dispatch(msg tea.Msg) tea.Cmd {
 	switch msg := msg.(type) {
 	case tea.KeyMsg:
 		return m.handleKey(msg)
@@ -174,18 +146,15 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 			m.run.session.RecordRedirect(*msg.Redirect)
 		}
 		cmd := m.console.Update(msg)
-		m.openPager(msg)
-		if msg.ChangesTopology() && !m.console.IsCommand("") { // no node was running when the lesson began
+		m.adviseOnReply(msg)
+		if msg.ChangesTopology() && !m.console.KnowsCommands() { // no node was running when the lesson began
 			cmd = tea.Batch(cmd, m.console.fetchCommandNames(m.seen.topologySpec.Nodes))
 		}
 		return tea.Batch(cmd, m.stage.Update(msg), m.step.Update(msg))
 	case page.Resumed:
 		return m.step.Update(msg)
 	case console.LeaveMsg:
-		m.panes.setFocus(stepPane)
-		return nil
-	case console.EmptyMsg:
-		return m.checkOnEmptyLine()
+		return m.leave()
 	case spinner.TickMsg:
 		return m.run.advanceSpinner(msg)
 	case sessionMsg:
@@ -195,8 +164,7 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 		if m.stage.deferVerdict(msg.msg) {
 			return nil
 		}
-		cmd := m.handle(msg.msg)
-		return tea.Batch(cmd, m.step.saveBeforeRepair())
+		return m.handle(msg.msg)
 	}
 	return m.console.Update(msg)
 }
@@ -206,14 +174,15 @@ func (m *Model) handle(msg tea.Msg) tea.Cmd {
 	case startedMsg:
 		return m.handleStarted(msg)
 	case operationDoneMsg:
+		m.DrainInbox() // the lines that the lab has typed come before the outcome
 		return m.handleOperationDone(msg)
 	case checksDoneMsg:
 		m.DrainInbox() // what the round has reported must not count for the next one
 		return m.step.Update(msg)
-	case checkAgainMsg, peekDueMsg, peekDoneMsg:
+	case checkAgainMsg, peekDueMsg, peekDoneMsg, enterPauseOverMsg, savedBeforeRepairMsg:
 		return m.step.Update(msg)
 	case testSavedMsg:
-		m.step.showSavedTest(msg)
+		m.showSavedTest(msg)
 		return nil
 	case viewMsg:
 		return m.handleView(msg)
@@ -229,12 +198,6 @@ func (m *Model) handle(msg tea.Msg) tea.Cmd {
 		return tea.Batch(m.step.requestView(true), m.run.tagWithSession(m.inspector.Refresh(m.run.ctx)))
 	case slotsMsg, slotsPollMsg:
 		return m.events.Update(msg)
-	case heldKeysDueMsg:
-		return m.handleHeldKeysDue(msg)
-	case noticeReadMsg:
-		m.notice.expire(msg)
-	case savedBeforeRepairMsg:
-		m.step.warnIfUnsaved()
 	case savedMsg:
 		return m.handleSaved(msg)
 	case copiedMsg:
@@ -243,7 +206,7 @@ func (m *Model) handle(msg tea.Msg) tea.Cmd {
 		return m.handleClosed()
 	case nil:
 	default: // messages of the console
-		return m.Update(msg)
+		return m.dispatch(msg)
 	}
 	return nil
 }

@@ -3,7 +3,6 @@ package lesson
 import (
 	tea "github.com/charmbracelet/bubbletea"
 
-	"redislab/lab"
 	"redislab/tui/internal/inspect"
 	"redislab/tui/page"
 )
@@ -11,18 +10,15 @@ import (
 // openNode opens the inspector if the lab has such a node.
 func (m *Model) openNode(id string) tea.Cmd {
 	m.menus.closeAll()
-	s, ok := m.run.session.(interface{ Lab() *lab.Lab })
-	if !ok || m.step.phase == phaseClosing || s.Lab().Node(id) == nil {
+	l := m.run.lab()
+	if l == nil || m.step.phase == phaseClosing || l.Node(id) == nil {
 		return nil
 	}
-	m.inspector = inspect.New(m.common, s.Lab(), s.Lab().Node(id))
+	m.inspector = inspect.New(m.common, l, l.Node(id))
 	return m.run.tagWithSession(m.inspector.Refresh(m.run.ctx))
 }
 
 func (m *Model) handleInspectorKey(msg tea.KeyMsg) tea.Cmd {
-	if m.menus.isOpen() {
-		return m.handleMenuKey(msg)
-	}
 	switch action := m.inspector.HandleKey(msg); action {
 	case page.NoAction:
 	case page.GoBack:

@@ -13,6 +13,7 @@ import (
 	"redislab/lab/say"
 	"redislab/tui/i18n"
 	"redislab/tui/internal/kept"
+	"redislab/tui/internal/transcript"
 )
 
 // ownNodes is what a hands-on lesson needs to keep the learner's nodes. Other lessons have the zero value.
@@ -76,7 +77,6 @@ type (
 // The sessions must implement kept.Session.
 func (m *Model) KeepNodes(h *kept.History, s kept.Start) {
 	m.run.own = ownNodes{history: h, start: s, continues: s == h.Current().Start()}
-	m.step.keys = m.step.keysNow()
 }
 
 // retryStart starts the lab again after a failure. A learner who wanted to continue gets the newest nodes: the other
@@ -140,7 +140,7 @@ func (m *Model) handleSaved(msg savedMsg) tea.Cmd {
 		return r.then()
 	}
 	m.inspector = nil // it would take the menu's keys, and so would the pager
-	m.panes.closePager()
+	m.panel.closePager()
 	m.menus.offer(i18n.NotSavedTitle.In(lang), say.In(lang, msg.err), []choice{
 		{label: i18n.Retry.In(lang), pick: func() tea.Cmd { return m.saveFirst(r) }},
 		{label: i18n.NotSavedStay.In(lang), pick: func() tea.Cmd { return nil }},
@@ -151,6 +151,9 @@ func (m *Model) handleSaved(msg savedMsg) tea.Cmd {
 
 // nextStep saves the start of the next step, and goes there.
 func (m *Model) nextStep() tea.Cmd {
+	if !m.layout().isBeside { // the text and its question need the room
+		m.panel.close()
+	}
 	return m.saveFirst(saveRequest{save: m.run.own.keeper.Enter, then: m.step.nextStep})
 }
 
@@ -163,7 +166,7 @@ func (m *stepModel) warnIfUnsaved() {
 	}
 }
 
-// showOrigin says where the nodes come from. The console keeps that after the next key.
+// showOrigin says where the nodes come from.
 func (m *Model) showOrigin() {
 	own, lang := m.run.own, m.common.Lang
 	from, text := own.start.From, ""
@@ -188,8 +191,7 @@ func (m *Model) showOrigin() {
 			text += i18n.NodesUndoHint.In(lang)
 		}
 	}
-	m.notice.set(text)
-	m.console.Print(text)
+	m.log.Say(transcript.Strong, text)
 	if own.keeper.Origin == kept.Retaken {
 		m.console.Print(i18n.NodesRetakenWhy.In(lang))
 	} else if from.Exists() {

@@ -39,8 +39,8 @@ type programPane struct {
 // recordCalls begins to keep the go-redis calls of the lab's programs.
 func (p *programPane) recordCalls() {
 	p.calls = new(assertions.CallLog)
-	if s, ok := p.run.session.(interface{ Lab() *lab.Lab }); ok {
-		s.Lab().WatchLoadCalls(p.calls.Add)
+	if l := p.run.lab(); l != nil {
+		l.WatchLoadCalls(p.calls.Add)
 	}
 }
 
@@ -113,7 +113,7 @@ func (p *programPane) beginsToFail() bool {
 	return p.wasFailing && !before
 }
 
-// writesGraph returns the graph that a playground shows above its instructions after the first action, or else nil.
+// writesGraph returns the graph that a playground shows after the first action, or else nil.
 func (p *programPane) writesGraph(w, h int) []string {
 	i := slices.IndexFunc(p.seen.view.Loads, func(s lab.LoadStatus) bool { return s.Kind == lab.LoadWrites })
 	if i < 0 || len(p.run.session.Scenario().Lines) == 0 {

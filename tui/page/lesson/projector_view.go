@@ -10,7 +10,7 @@ import (
 )
 
 // The view for a projector is for many people who watch from far away. It shows large nodes, one number and one sentence. All keys still
-// work; those for a pane bring the panes back.
+// work; a question or a typed line brings the transcript back.
 
 // projectorView draws the page in this view.
 func (m *stageModel) projectorView() []string {

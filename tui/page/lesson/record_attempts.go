@@ -2,6 +2,7 @@ package lesson
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"time"
 
@@ -26,9 +27,7 @@ func (m *stepModel) currentAttempt() recordedEffort {
 	st := m.state()
 	now := st.effort.recorded
 	now.failedTries, now.guessed, now.solved = st.effort.failedTries, st.guess >= 0, now.solved || st.solvedByLab
-	if !m.console.mayBeTyping() { // until then, the key for hints may turn out to begin a command
-		now.hintsAsked = max(now.hintsAsked, st.effort.hintsAsked)
-	}
+	now.hintsAsked = st.effort.hintsAsked
 	return now
 }
 
@@ -40,7 +39,7 @@ func (m *stepModel) recordAttempt(passed bool) {
 	took := time.Since(since).Truncate(time.Second) // the rest counts for the next line
 	now.at = since.Add(took)
 	a := state.Attempt{
-		Lesson: m.ex.ID, Step: step.Name, Mode: string(m.mode), Passed: passed,
+		Lesson: m.ex.ID, Step: step.Name, Mode: string(m.recordedMode()), Passed: passed,
 		Failed: now.failedTries - before.failedTries, Hints: now.hintsAsked - before.hintsAsked, Solved: now.solved && !before.solved, Seconds: int(took.Seconds()),
 	}
 	if st.guess >= 0 {
@@ -77,7 +76,6 @@ func (m *stepModel) priorHelpUsed() (h stepEffort) {
 
 // recordLeaving records the rest of a step that the learner leaves.
 func (m *stepModel) recordLeaving() {
-	m.console.forgetLetters()
 	m.recordIfChanged()
 	if !m.state().effort.startedAt.IsZero() && slices.Contains([]stepPhase{phasePredicting, phaseReady, phaseLearnersTurn, phaseFailed}, m.phase) {
 		m.recordAttempt(false) // for the time that it took
@@ -91,5 +89,34 @@ func (m *stepModel) excludeTime(d time.Duration) {
 		if !t.IsZero() {
 			*t = t.Add(min(d, time.Since(*t)))
 		}
+	}
+}
+
+// recordedMode returns the mode in which the current step was really taken. An accepted offer is watching. A hands-on
+// lesson offers its lines too, but whoever types them all has done the step.
+func (m *stepModel) recordedMode() kit.Mode {
+	switch {
+	case m.state().offer.isAccepted:
+		return kit.Watch
+	case m.mode == kit.Watch && m.common.IsHandsOn():
+		return kit.Do
+	}
+	return m.mode
+}
+
+// recordPass records that the current step has passed, and the lesson if that was its last step.
+func (m *stepModel) recordPass() {
+	m.recordAttempt(true)
+	mode := m.recordedMode()
+	err := m.recorder.Pass(m.ex.ID, string(mode), m.current().Name)
+	hasWatched := slices.ContainsFunc(m.steps, func(st stepState) bool { return st.offer.isAccepted })
+	if hasWatched && m.mode == kit.Watch {
+		mode = kit.Watch
+	}
+	if m.phase == phaseFinished {
+		err = errors.Join(err, m.recorder.Finish(m.ex.ID, string(mode)))
+	}
+	if err != nil {
+		m.notice.set(errorLine(m.common.Lang, err))
 	}
 }

@@ -70,3 +70,12 @@ func (m *Model) askWhatToRestart() {
 	})
 	m.menus.top().Text = i18n.RestartDiscards.In(lang)
 }
+
+// resetOrAsk resets a step that can't go on. It asks first if that can't be undone, or may not go back far enough.
+func (m *Model) resetOrAsk() tea.Cmd {
+	if m.run.own.areKept() && !m.step.mustGoBack() {
+		return m.resetStep()
+	}
+	m.askWhatToRestart()
+	return nil
+}

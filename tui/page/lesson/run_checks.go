@@ -2,7 +2,6 @@ package lesson
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
@@ -15,7 +14,7 @@ import (
 )
 
 // The checks of the learner's step run in the background, because some wait for a failover or for gossip. The learner can go on
-// meanwhile. Once they have asked for the checks, the lab repeats them until they hold.
+// meanwhile. Once the checks have failed, the lab repeats them until they hold.
 
 // checkState is the state of these checks.
 type checkState struct {
@@ -48,18 +47,20 @@ const recheckInterval = 2 * time.Second
 
 // checkOnRequest runs the checks because the learner asks for it.
 func (m *stepModel) checkOnRequest() tea.Cmd {
-	if m.hasLearnerTask() { // the instructions stay, and say which check fails
-		m.panes.scrollTo(stepPane, offsetAtEnd)
-	} else {
-		m.panes.showPane(checksPane)
+	if !m.canCheck() {
+		m.notice.say(i18n.NotPossibleNow)
+		return nil
 	}
-	m.checks.userRequested, m.keyPressedSinceCheck, m.err = true, false, nil
+	m.log.Follow()
+	m.checks.userRequested, m.err = true, nil
 	if m.checks.running() { // the lab is looking already
 		return nil
 	}
 	m.state().results = nil
 	return m.startChecks()
 }
+
+func (m *stepModel) canCheck() bool { return m.run.isIdle() && m.isInProgress() && !m.mustReset() }
 
 // checkAgain repeats the checks if they have failed and may hold by now.
 func (m *stepModel) checkAgain() tea.Cmd {
@@ -71,7 +72,7 @@ func (m *stepModel) checkAgain() tea.Cmd {
 
 // shouldRecheck reports whether the lab repeats failed checks.
 func (m *stepModel) shouldRecheck() bool {
-	return m.phase == phaseFailed && m.hasLearnerTask() && !m.mustReset()
+	return m.phase == phaseFailed && m.hasTask() && !m.mustReset()
 }
 
 func (m *stepModel) startChecks() tea.Cmd {
@@ -138,57 +139,21 @@ func (m *stepModel) handleCheckResult(msg checksDoneMsg) tea.Cmd {
 		m.checks.stale = false
 		return nil
 	}
-	asked := m.checks.userRequested
+	asked := m.checks.userRequested || m.mode == kit.Watch && m.phase == phaseLearnersTurn
 	m.checks.cancel, m.checks.userRequested = nil, false
 	m.state().holding = 0
 	m.updateOffer()
 	if m.unmet() != nil {
 		return m.waitForRepair()
 	}
-	m.evaluateStep(msg.done, asked)
+	cmd := m.evaluateStep(msg.done, asked)
 	if msg.done.err != nil || m.phase != phaseFailed { // otherwise the error is that of a command for the lab
 		m.err = msg.done.err
 	}
 	if !m.shouldRecheck() {
-		return m.requestView(false)
+		return tea.Batch(cmd, m.requestView(false))
 	}
 	return tea.Batch(m.requestView(false), m.run.sendAfter(recheckInterval, checkAgainMsg{m.checks.round}))
-}
-
-// firstFailingCheck returns the name of the first check that does not hold.
-func (m *stepModel) firstFailingCheck() string {
-	results := m.state().results
-	for i, c := range m.current().Checks {
-		if i >= len(results) || !results[i].OK {
-			return m.run.expandPlaceholders(c.Name.In(m.common.Lang))
-		}
-	}
-	return ""
-}
-
-// waitingLine returns the line that says what is missing, after a mark. It returns no mark while that is unknown.
-func (m *stepModel) waitingLine(mark string) string {
-	what := m.firstFailingCheck()
-	if what == "" || m.phase == phaseLearnersTurn && m.state().checkProgress == "" { // most checks hold at once
-		return i18n.Checking.In(m.common.Lang) + m.run.clockPausedNote()
-	}
-	return mark + " " + fmt.Sprintf(i18n.WaitingFor.In(m.common.Lang), what) + m.run.clockPausedNote()
-}
-
-// answerUnread reports whether the step was passed while the learner did something else, and its answer is still hidden.
-func (m *stepModel) answerUnread() bool {
-	return m.hasUnreadAnswer && m.panes.focus != stepPane
-}
-
-// showAnswer shows the step's answer. It returns false if the learner has seen it.
-func (m *stepModel) showAnswer() bool {
-	unread := m.answerUnread()
-	m.hasUnreadAnswer = false
-	if unread {
-		m.panes.setFocus(stepPane)
-		m.panes.scrollTo(stepPane, offsetAtEnd)
-	}
-	return unread
 }
 
 // stepJudge checks one step in the background.
@@ -218,21 +183,6 @@ func (j stepJudge) solveAndCheck(ctx context.Context, s Session) operationDoneMs
 		return operationDoneMsg{err: err}
 	}
 	return j.check(ctx, s)
-}
-
-// checkCount returns how many checks hold: "2/3".
-func (m *stepModel) checkCount() string {
-	ok, mark := len(m.results())-countFailed(m.results()), ""
-	if len(m.results()) == 0 {
-		ok = m.state().holding
-	}
-	switch {
-	case m.phase == phaseFailed && len(m.state().results) > 0:
-		mark = " ✗"
-	case m.isPassed() && ok == len(m.current().Checks): // a replay shows an earlier moment
-		mark = " ✓"
-	}
-	return fmt.Sprintf("%d/%d%s", ok, len(m.current().Checks), mark)
 }
 
 func countFailed(results []assertions.Record) (n int) {

@@ -32,7 +32,7 @@ func (m *stepModel) saveTest() tea.Cmd {
 }
 
 // showSavedTest shows a test below the commands that run it, and below what it can't repeat.
-func (m *stepModel) showSavedTest(msg testSavedMsg) {
+func (m *Model) showSavedTest(msg testSavedMsg) {
 	lang, saved := m.common.Lang, msg.saved
 	if msg.err != nil {
 		m.notice.set(say.In(lang, msg.err))
@@ -63,5 +63,5 @@ func (m *stepModel) showSavedTest(msg testSavedMsg) {
 	lines = append(lines, "", i18n.TestAdoptHint.In(lang))
 	addCommands(saved.Adopt)
 	m.console.Print(title + "\n" + strings.Join(saved.Commands, "\n"))
-	m.panes.showText(title, append(lines, strings.Split("\n"+strings.ReplaceAll(saved.Source, "\t", "  "), "\n")...), nil)
+	m.panel.showText(title, append(lines, strings.Split("\n"+strings.ReplaceAll(saved.Source, "\t", "  "), "\n")...), nil)
 }

@@ -1,5 +1,5 @@
-// Package lesson is the page for taking one lesson. It shows the live topology, the step's prose and commands, its
-// question and checks, an event timeline and a console.
+// Package lesson is the page for taking one lesson. It shows the live topology and, below it, one transcript that ends
+// in one prompt. Model.enterAction decides what enter does there.
 //
 // It drives a Session. In the real program, the Session is a kit.Runner on a lab; tests use a fake without nodes:
 //
@@ -8,7 +8,7 @@
 //	screen := m.View()
 //
 // Model only wires its parts: stageModel, stepModel, eventsModel, programPane, consoleModel, menusModel and the inspector. They share
-// the running lab (labRun), what was seen of it (labState), and the focus (paneSet).
+// the running lab (labRun), what was seen of it (labState), and the transcript.
 package lesson
 
 import (

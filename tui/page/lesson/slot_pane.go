@@ -8,7 +8,6 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/tui/i18n"
-	"redislab/tui/page"
 	"redislab/tui/slots"
 	"redislab/tui/widget"
 )
@@ -36,12 +35,11 @@ type slotPane struct {
 // querySlots asks the nodes for what the slot map shows. With poll it repeats this as long as the pane
 // is open.
 func (m *eventsModel) querySlots(fresh, poll bool) tea.Cmd {
-	if !m.run.isUp() || m.panes.eventsView != slotMap {
+	if !m.run.isUp() || m.panel.view != slotMap {
 		m.slots.polling = m.slots.polling && !poll
 		return nil
 	}
 	q, ask := m.slots.NextQuery(fresh)
-	ask = ask && m.panes.eventsViewVisible()
 	if !ask && !poll {
 		return nil
 	}
@@ -61,16 +59,28 @@ func (m *eventsModel) pollSlots() tea.Cmd {
 	return m.querySlots(true, poll)
 }
 
-// openSlotsHint returns the key that opens the slot map, if the lesson has a cluster.
-func (m *eventsModel) openSlotsHint(k page.KeyMap) []key.Binding {
-	if !m.seen.inCluster() {
-		return nil
+// handleSlotKey handles a key while the slot map has the keyboard. A letter that the map lacks works as in the menu.
+func (m *Model) handleSlotKey(msg tea.KeyMsg) tea.Cmd {
+	line, isTaken := m.events.slots.HandleKey(msg)
+	switch {
+	case line != "" && !m.run.isIdle():
+		m.notice.say(i18n.NotPossibleNow)
+	case line != "":
+		return m.step.runLabCommand(line)
+	case isTaken:
+		return m.events.querySlots(false, false)
+	case msg.String() == "esc" || msg.String() == "q":
+		m.panel.close()
+	case msg.String() == "tab":
+		m.panel.mapHasKeys = false
+	default:
+		return m.handleAction(m.step.keys().Match(msg))
 	}
-	return []key.Binding{k.FooterHint(m.common.Lang, page.ToggleSlots, i18n.SlotsKeyLabel.In(m.common.Lang))}
+	return nil
 }
 
 // slotHints returns the keys of the slot map.
-func (m *eventsModel) slotHints(k page.KeyMap) []key.Binding {
+func (m *eventsModel) slotHints() []key.Binding {
 	lang := m.common.Lang
 	if m.slots.Typing() {
 		return []key.Binding{widget.KeyHint("enter", i18n.SlotsZoomIn.In(lang)), widget.KeyHint("esc", i18n.Cancel.In(lang))}
@@ -84,6 +94,7 @@ func (m *eventsModel) slotHints(k page.KeyMap) []key.Binding {
 	default:
 		hints = []key.Binding{widget.KeyHint("enter", i18n.SlotsZoomIn.In(lang)), widget.KeyHint("←↑↓→", i18n.MoveKeyLabel.In(lang))}
 	}
-	return append(hints, widget.KeyHint("esc", i18n.SlotsZoomOut.In(lang)), widget.KeyHint("/", i18n.SlotsFindKey.In(lang)), k.FooterHint(lang, page.OpenConsole, ""), k.FooterHint(lang, page.NextPane, ""),
-		k.FooterHint(lang, page.ShowHelp, ""))
+	return append(hints,
+		widget.KeyHint("esc", i18n.SlotsZoomOut.In(lang)), widget.KeyHint("/", i18n.SlotsFindKey.In(lang)),
+		widget.KeyHint("tab", i18n.ToPrompt.In(lang)), widget.KeyHint("?", i18n.HelpKeyLabel.In(lang)))
 }

@@ -11,7 +11,6 @@ import (
 	"redislab/lab"
 	"redislab/node/resp"
 	"redislab/tui/console"
-	"redislab/tui/internal/assertions"
 	"redislab/tui/page"
 	"redislab/tui/topo"
 	"redislab/tui/widget"
@@ -24,19 +23,17 @@ type stageModel struct {
 	seen   *labState
 	step   stagedStep
 
-	replay     replayDirector
-	keyMarker  keyMarker
-	wasStalled bool // beginsToStall has reported the current failover
+	replay    replayDirector
+	keyMarker keyMarker
+	height    int
 }
 
 // stagedStep is what the stage needs to know about the current step.
 type stagedStep interface {
 	currentPosition() lessonPosition
-	results() []assertions.Record
 	isPlayground() bool
 	isOpenChallenge() bool
 	offersChoice(key string) bool
-	showsEarlier() bool
 	mustReset() bool
 }
 
@@ -146,7 +143,8 @@ func (m *stageModel) View(r rect) (lines []string) {
 	return lines
 }
 
-// heightWithin returns the stage's height for the whole lesson, at most limit.
-func (m *stageModel) heightWithin(w, limit int) int {
-	return topo.HeightFor(m.sceneOf(m.seen.topologySpec.View()), m.common.Theme, m.common.Lang, stageWidth(w), limit)
+// fitHeight sets the stage's height for the whole lesson, at most limit.
+func (m *stageModel) fitHeight(limit int) {
+	c := m.common
+	m.height = topo.HeightFor(m.sceneOf(m.seen.topologySpec.View()), c.Theme, c.Lang, stageWidth(c.Width), limit)
 }

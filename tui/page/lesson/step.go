@@ -11,10 +11,11 @@ import (
 	"redislab/tui/console"
 	"redislab/tui/i18n"
 	"redislab/tui/internal/assertions"
+	"redislab/tui/internal/transcript"
 	"redislab/tui/page"
 )
 
-// stepPhase says where the learner is in a step. It decides what enter does.
+// stepPhase says where the learner is in a step.
 type stepPhase int
 
 const (
@@ -22,7 +23,7 @@ const (
 	phaseStartFailed                   // the lab failed to start
 	phasePredicting                    // the page asks for a prediction
 	phaseReady                         // the lab acts next
-	phaseLearnersTurn                  // the learner's turn (not in mode Watch)
+	phaseLearnersTurn                  // the step's lines are due, or its checks run
 	phaseFailed                        // checks failed, or the lab's part did
 	phasePassed                        // all checks hold
 	phaseFinished                      // the last step is passed
@@ -37,13 +38,12 @@ type stepState struct {
 	results       []assertions.Record
 	holding       int    // how many checks held at the last peek
 	checkProgress string // what the current check sees while it waits
-	replies       lastReplies
+	entries       stepEntries
 	offer         stepOffer
 	effort        stepEffort
-	typosInARow   int                 // commands in a row that were not understood
-	duration      time.Duration       // how long the step took
-	solvedByLab   bool                // by the lab, although it was the learner's turn
-	prose         map[kit.Lang]string // kept when the learner goes on, so that the step can be read again
+	typosInARow   int           // commands in a row that were not understood
+	duration      time.Duration // how long the step took
+	solvedByLab   bool          // by the lab, although it was the learner's turn
 
 	ranProgram bool // the learner has started a node or changed the cluster, which the solution must not repeat
 	setupDone  bool // the lab has done its part before the learner's turn
@@ -53,39 +53,24 @@ type stepState struct {
 type stepModel struct {
 	common   *page.Common
 	run      *labRun
-	panes    *paneSet
+	seen     *labState
+	log      *transcript.Log
 	notice   *noticeLine
-	console  stepConsole
+	console  *consoleModel
 	recorder ProgressRecorder
 
-	ex      kit.Exercise
-	mode    kit.Mode
-	keys    page.KeyMap // they depend on the lesson and the mode
-	steps   []stepState
-	index   int
-	reading int // the step whose prose is shown: the current one or an earlier one
+	ex    kit.Exercise
+	mode  kit.Mode
+	steps []stepState
+	index int
 
-	phase                stepPhase
-	err                  error
-	trouble              kit.Trouble // what keeps the step from succeeding
-	checks               checkState
-	choiceCursor         int  // in the choices of a prediction
-	mustConfirmChoice    bool // enter has just turned a page, so the next enter is not yet an answer
-	keyPressedSinceCheck bool // a key was pressed since the learner asked for the checks
-	hasUnreadAnswer      bool // the step is passed, and its answer has not been on the screen yet
-	solveAfterRestart    bool // the step is restarted so that the lab can solve it
-}
-
-// stepConsole is what a step needs of the console.
-type stepConsole interface {
-	Suggest(typed, looks []console.Suggestion)
-	Next() (console.Suggestion, bool)
-	NextRequired() (console.Suggestion, bool)
-	Busy() bool
-	Print(text string)
-	Empty() bool
-	mayBeTyping() bool
-	forgetLetters()
+	phase             stepPhase
+	err               error
+	trouble           kit.Trouble // what keeps the step from succeeding
+	checks            checkState
+	pause             enterPause
+	choiceCursor      int  // in the choices of a prediction; -1 until an arrow key selects one
+	solveAfterRestart bool // the step is restarted so that the lab can solve it
 }
 
 // load begins a lesson afresh at a step.
@@ -98,7 +83,7 @@ func (m *stepModel) reset() {
 	st := m.state()
 	*st = stepState{guess: st.guess, effort: st.effort}
 	m.phase, m.err, m.trouble, m.checks = phaseStarting, nil, kit.Trouble{}, checkState{}
-	m.reading, m.choiceCursor, m.hasUnreadAnswer = m.index, 0, false
+	m.pause = enterPause{}
 }
 
 func (m *stepModel) failToStart(err error) {
@@ -126,12 +111,17 @@ func (m *stepModel) Update(msg tea.Msg) tea.Cmd {
 		return m.handlePeekDone(msg)
 	case console.DoneMsg:
 		m.recordCommand(msg)
-		m.state().replies.add(kit.Typed{Cmd: kit.At(msg.Target, msg.Line()), Reply: msg.Output})
+		m.noteReply(msg)
 		m.countTypos(msg)
 		if msg.ChangesTopology() {
 			m.state().ranProgram = true
 		}
 		return tea.Batch(m.requestView(false), m.checkAgain())
+	case enterPauseOverMsg:
+		m.pause.isOn = m.pause.isOn && msg.count != m.pause.count
+	case savedBeforeRepairMsg:
+		m.state().offer.repair.isSaving = false
+		m.warnIfUnsaved()
 	case page.Resumed:
 		m.excludeTime(msg.PausedFor)
 	}
@@ -140,10 +130,8 @@ func (m *stepModel) Update(msg tea.Msg) tea.Cmd {
 
 func (m *stepModel) handleAction(a page.Action) tea.Cmd {
 	switch a {
-	case page.EarlierStep:
-		m.showStepText(m.reading - 1)
-	case page.LaterStep:
-		m.showStepText(m.reading + 1)
+	case page.CheckNow:
+		return m.checkOnRequest()
 	case page.AskHint:
 		m.askHint()
 	case page.SaveTest:
@@ -163,19 +151,16 @@ func (m *stepModel) dismissError() {
 	}
 }
 
-func (m *stepModel) noteKeyPress() { m.keyPressedSinceCheck = m.keyPressedSinceCheck || !m.run.busy() }
-
-func (m *stepModel) choose(choice int) { m.choiceCursor, m.mustConfirmChoice = choice, false }
+// moveChoice selects the next choice of the question, or the previous one if by is -1.
+func (m *stepModel) moveChoice(by int) {
+	n := len(m.current().Question.Choices)
+	if m.choiceCursor < 0 && by < 0 {
+		m.choiceCursor = 0
+	}
+	m.choiceCursor = (m.choiceCursor + n + by) % n
+}
 
 func (m *stepModel) results() []assertions.Record { return m.state().results }
-
-// withResults returns a copy that shows earlier results of the checks.
-func (m *stepModel) withResults(results []assertions.Record) *stepModel {
-	then := *m
-	then.steps = slices.Clone(m.steps)
-	then.state().results, then.state().checkProgress = results, ""
-	return &then
-}
 
 func (m *stepModel) isPassed() bool { return m.phase == phasePassed || m.phase == phaseFinished }
 
@@ -192,18 +177,15 @@ func (m *stepModel) offersChoice(key string) bool {
 	return m.phase == phasePredicting && m.current().Question.Index(key) >= 0
 }
 
-// showsEarlier reports whether the learner is reading an earlier step.
-func (m *stepModel) showsEarlier() bool { return m.reading != m.index }
-
 func (m *stepModel) current() kit.Step { return m.ex.Steps[m.index] }
 
 func (m *stepModel) state() *stepState { return &m.steps[m.index] }
 
-// keysNow returns the keys for the lesson and the present mode.
-func (m *stepModel) keysNow() page.KeyMap {
+// keys returns the actions for the lesson and the present mode.
+func (m *stepModel) keys() page.KeyMap {
 	keys := keysFor(m.common, m.ex, m.mode)
 	if m.run.own.areKept() {
-		return append(keys, page.PlayOwnNodesKey())
+		return slices.Insert(keys, 0, page.PlayOwnNodesKey())
 	}
 	return keys
 }
@@ -226,37 +208,16 @@ func keysFor(c *page.Common, ex kit.Exercise, mode kit.Mode) page.KeyMap {
 	return page.LessonKeys()
 }
 
-// toggleMode changes who acts from here on. It refuses while a step is in progress. A step that is ready still begins with enter, so that
-// the learner can go on to the next mode.
+// toggleMode changes what the prompt offers from here on.
 func (m *stepModel) toggleMode() tea.Cmd {
-	if m.run.busy() || m.isInProgress() || m.phase == phasePlayground {
-		m.notice.say(i18n.ChangeModeAfterStep)
+	if !m.run.isIdle() {
+		m.notice.say(i18n.NotPossibleNow)
 		return nil
 	}
 	m.mode = m.mode.Next()
-	m.keys = m.keysNow()
-	cmd := page.Send(page.SetMode{Mode: m.mode})
-	if m.phase != phasePredicting { // the commands to type may give the answer away
-		m.suggestCommands()
+	m.notice.say(map[kit.Mode]kit.Text{kit.Watch: i18n.NowWatching, kit.Do: i18n.NowDoing, kit.Goal: i18n.NowGoals}[m.mode])
+	if !m.showsGoalOnly() {
+		m.writeProse()
 	}
-	return cmd
-}
-
-// applyUndo reverts what the first letters of a command did as keys.
-func (m *stepModel) applyUndo(before keyUndo) tea.Cmd {
-	var cmds []tea.Cmd
-	if before.switchedLang {
-		cmds = append(cmds, page.Send(page.SwitchLang{}))
-	}
-	changed := m.state().effort.hintsAsked != before.prevHintCount
-	m.state().effort.hintsAsked = before.prevHintCount
-	if m.mode != before.prevMode && !m.run.busy() && !m.isInProgress() { // in these phases the learner's turn has already begun in the new mode
-		m.mode, changed = before.prevMode, true
-		m.keys = m.keysNow()
-		cmds = append(cmds, page.Send(page.SetMode{Mode: m.mode}))
-	}
-	if changed && m.phase != phasePredicting {
-		m.suggestCommands()
-	}
-	return tea.Batch(cmds...)
+	return page.Send(page.SetMode{Mode: m.mode})
 }

@@ -3,7 +3,6 @@ package lesson
 import (
 	"context"
 	"errors"
-	"slices"
 	"strings"
 	"time"
 
@@ -12,114 +11,54 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/lab/say"
-	"redislab/tui/console"
 	"redislab/tui/i18n"
 	"redislab/tui/internal/assertions"
+	"redislab/tui/internal/transcript"
 )
 
-// enterStep begins the current step.
+// enterStep begins the current step, whose heading is in the transcript.
 func (m *stepModel) enterStep() tea.Cmd {
-	m.panes.scrollTo(stepPane, 0)
-	m.panes.scrollTo(checksPane, 0)
-	m.choose(0)
-	m.reading = m.index
-	m.err, m.trouble = nil, kit.Trouble{}
-	m.console.Suggest(nil, nil)
-	if m.state().effort.startedAt.IsZero() {
-		m.state().effort = m.priorHelpUsed()
-		m.state().effort.startedAt = time.Now()
+	st := m.state()
+	m.phase, m.choiceCursor, m.err, m.trouble = phaseReady, -1, nil, kit.Trouble{}
+	if st.effort.startedAt.IsZero() {
+		st.effort = m.priorHelpUsed()
+		st.effort.startedAt = time.Now()
 	}
-	if m.ex.Free {
+	m.refreshLines()
+	if !m.hidesSymptoms() {
+		m.writeText()
+	}
+	switch {
+	case m.ex.Free:
 		m.phase = phasePlayground
-		m.suggestCommands()
-		return nil
-	}
-	if m.current().Question != nil && m.state().guess < 0 {
+	case st.guess >= 0: // the learner answered before the step was reset
+		return m.submitPrediction(st.guess)
+	case m.current().Question != nil:
 		m.phase = phasePredicting
-		m.panes.setFocus(stepPane)
-		return nil
-	}
-	if m.state().guess >= 0 { // the learner answered before the step was reset
-		return m.submitPrediction(m.state().guess)
-	}
-	return m.afterPrediction()
-}
-
-// afterPrediction begins the learner's turn, if there is one: the lab does its own part first. Nothing may depend on a key here, because
-// what a learner types before the step has begun would count as a mistake.
-func (m *stepModel) afterPrediction() tea.Cmd {
-	m.phase = phaseReady
-	m.suggestCommands()
-	if m.ex.Shown {
-		return m.runWholeStep()
-	}
-	if m.hasLearnerTask() {
-		return m.runSetup()
+	case m.hasTask() || m.ex.Shown:
+		return m.begin()
 	}
 	return nil
 }
 
-// suggestCommands passes the step's lines to the console: those to type and those that are only worth a look.
-func (m *stepModel) suggestCommands() {
-	if m.run.session == nil {
-		return
+// begin runs the lab's part of the step. If the step has no task, that is all of it.
+func (m *stepModel) begin() tea.Cmd {
+	m.phase = phaseReady
+	if !m.hasTask() {
+		return m.runWholeStep()
 	}
-	lines := func(cmds []kit.Cmd) []console.Suggestion {
-		var out []console.Suggestion
-		for _, c := range cmds {
-			out = append(out, console.Suggestion{Target: c.Node, Line: c.Line})
-		}
-		return out
-	}
-	m.state().offer.commands = m.offeredCommands()
-	typed := lines(m.state().offer.commands)
-	if m.unmet() != nil {
-		m.console.Suggest(typed, nil)
-		return
-	}
-	if m.solutionHidden() && !m.isPassed() || m.needsSetup() {
-		m.console.Suggest(nil, nil)
-		return
-	}
-	m.console.Suggest(typed, lines(m.run.session.Look()))
+	return m.startOperation(opSetup, func(ctx context.Context, s Session) operationDoneMsg {
+		return operationDoneMsg{err: s.RunDo(ctx)}
+	})
 }
 
 // needsSetup reports whether the lab still has to prepare the step for the learner. Until then there is nothing to type.
-func (m *stepModel) needsSetup() bool { return m.phase == phaseReady && m.hasLearnerTask() }
+func (m *stepModel) needsSetup() bool { return m.phase == phaseReady && m.hasTask() }
 
-// awaitsFault reports whether the lab still has to do a challenge's damage. Until then the symptoms would contradict the picture.
-func (m *stepModel) awaitsFault() bool { return m.ex.Challenge && !m.state().setupDone }
-
-// rejectEarlyCommand reports whether a line belongs to the current step, which has not begun, and says what comes first. Step texts name such lines
-// before the question is answered. If the lab carried them out, the learner would have to undo them.
-func (m *stepModel) rejectEarlyCommand(target, line string) bool {
-	if m.run.session == nil || m.phase != phasePredicting && m.phase != phaseReady || m.inTrouble() || !m.hasLearnerTask() && target != kit.LabNode {
-		return false
-	}
-	verb, _, _ := strings.Cut(line, " ")
-	if !slices.ContainsFunc(m.run.session.Commands(), func(c kit.Cmd) bool {
-		return c.Node == target && (strings.EqualFold(c.Line, line) || target == kit.LabNode && strings.HasPrefix(c.Line, verb+" "))
-	}) {
-		return false
-	}
-	switch {
-	case !m.hasLearnerTask():
-		m.notice.say(i18n.LabTypesIt)
-	case m.phase == phasePredicting:
-		m.notice.say(i18n.AnswerQuestionFirst)
-	case m.run.op == opSetup: // the status says that the lab is at work, and esc would cancel that
-	default:
-		m.notice.say(i18n.BeginStepFirst)
-	}
-	return true
-}
-
-// hasLearnerTask reports whether the learner has something to do in this step.
-func (m *stepModel) hasLearnerTask() bool { return m.mode != kit.Watch && m.current().Solvable() }
-
-// isReadOnlyStep reports whether the step leaves nothing to do but to look around, for a learner who types the commands.
-func (m *stepModel) isReadOnlyStep() bool {
-	return m.mode != kit.Watch && !m.current().Solvable() && m.current().Do == nil && len(m.current().Look) > 0
+// hidesSymptoms reports whether the step's text has to wait until the lab has done a challenge's damage. Until then, it
+// would contradict the picture.
+func (m *stepModel) hidesSymptoms() bool {
+	return m.ex.Challenge && m.hasTask() && m.current().Question == nil
 }
 
 func (m *stepModel) submitPrediction(choice int) tea.Cmd {
@@ -128,25 +67,15 @@ func (m *stepModel) submitPrediction(choice int) tea.Cmd {
 		return nil
 	}
 	m.state().guess = choice
-	m.panes.scrollTo(stepPane, offsetAtEnd) // the text has been read, and the task takes the question's place
-	return m.afterPrediction()
-}
-
-// runSetup runs the lab's part before the learner's turn.
-func (m *stepModel) runSetup() tea.Cmd {
-	return m.startOperation(opSetup, func(ctx context.Context, s Session) operationDoneMsg { return operationDoneMsg{err: s.RunDo(ctx)} })
+	m.writePrediction()
+	return tea.Batch(m.begin(), m.pauseEnter())
 }
 
 // runWholeStep lets the lab do the whole step.
 func (m *stepModel) runWholeStep() tea.Cmd {
-	m.state().results, m.state().replies = nil, lastReplies{}
-	m.panes.showPane(checksPane)
-	switch {
-	case m.panes.sideBySide():
-	case m.current().Solvable(): // the lab types lines first, then the checks run
-		m.panes.watchConsole()
-	default: // nothing is typed; measured values appear below the text
-		m.panes.setFocus(stepPane)
+	m.state().results = nil
+	if m.current().Solvable() { // the lab is about to type them
+		m.console.DropWaiting()
 	}
 	judge := m.judge()
 	return m.startOperation(opRunStep, func(ctx context.Context, s Session) operationDoneMsg {
@@ -162,39 +91,47 @@ func (m *stepModel) solve() (cmd tea.Cmd, needsRestart bool) {
 	if !m.canSolve() {
 		return nil, false
 	}
-	if m.inTrouble() || m.state().ranProgram || m.phase == phaseFailed && len(m.state().results) == 0 {
+	isHalfDone := m.state().ranProgram || m.dueLines().doneCount() > 0
+	if m.inTrouble() || isHalfDone || m.phase == phaseFailed && len(m.state().results) == 0 {
 		m.solveAfterRestart = true
 		return nil, true
 	}
-	m.state().solvedByLab, m.state().effort.sawSolution = true, true
-	m.state().results = nil
-	m.panes.showPane(checksPane)
+	st := m.state()
+	if m.mode == kit.Watch {
+		st.offer.isAccepted = true
+	} else {
+		st.solvedByLab, st.effort.sawSolution = true, true
+	}
+	st.results = nil
+	m.beginTurn()
 	return m.startOperation(opSolve, m.judge().solveAndCheck), false
 }
 
-func (m *stepModel) canSolve() bool { return !m.run.busy() && m.hasLearnerTask() && m.isInProgress() }
+func (m *stepModel) canSolve() bool {
+	return !m.run.busy() && m.current().Solvable() && m.isInProgress()
+}
 
 func (m *stepModel) cancelSolving() { m.solveAfterRestart = false }
 
 // runLabCommand runs a command for the lab that the learner chose in a menu.
 func (m *stepModel) runLabCommand(text string) tea.Cmd {
-	if m.rejectEarlyCommand(kit.LabNode, text) {
-		return nil
+	c := kit.AtLab(text)
+	m.beginTurn()
+	if !m.admit(c) {
+		return m.console.send(c.Input())
 	}
+	m.writeCommand(c)
 	return m.startOperation(opLabCommand, func(ctx context.Context, s Session) operationDoneMsg {
 		out, err := s.RunLabCommand(ctx, text)
 		if err != nil {
 			out = "(error) " + say.In(m.common.Lang, err)
 		}
-		return operationDoneMsg{commandOutput: kit.LabNode + "> " + text + "\n" + out, err: err}
+		return operationDoneMsg{commandOutput: out, err: err}
 	})
 }
 
 // handleDone handles the result of a background operation.
 func (m *stepModel) handleDone(msg operationDoneMsg) (cmd tea.Cmd, needsRestart bool) {
-	if msg.op == opRunStep {
-		m.panes.switchToChecks()
-	}
 	m.run.endOperation()
 	if errors.Is(msg.err, context.Canceled) {
 		m.solveAfterRestart = false
@@ -204,6 +141,7 @@ func (m *stepModel) handleDone(msg operationDoneMsg) (cmd tea.Cmd, needsRestart 
 			m.phase, m.state().results = phaseLearnersTurn, nil
 		case opRunStep, opSetup: // nobody knows how far the lab got
 			m.phase = phaseFailed
+			m.console.DropWaiting()
 		}
 		return tea.Batch(m.requestView(false), m.schedulePeek()), false
 	}
@@ -217,17 +155,18 @@ func (m *stepModel) handleDone(msg operationDoneMsg) (cmd tea.Cmd, needsRestart 
 	}
 	switch msg.op {
 	case opLabCommand:
-		m.console.Print(msg.commandOutput)
-		if msg.err == nil {
-			m.notice.set(i18n.AppliedPrefix.In(m.common.Lang) + " " + strings.ReplaceAll(strings.TrimPrefix(msg.commandOutput, kit.LabNode+"> "), "\n", " — "))
-		}
+		m.log.Reply(msg.commandOutput)
 		return tea.Batch(m.requestView(false), m.checkAgain()), false
 	case opSetup:
 		m.phase, m.state().setupDone = phaseLearnersTurn, msg.err == nil
-		m.suggestCommands()
 		if msg.err != nil {
 			m.phase, m.solveAfterRestart = phaseFailed, false
+			m.console.DropWaiting()
+			m.writeFailure(msg.err)
+			return m.requestView(false), false
 		}
+		m.refreshProse()
+		m.writeTask()
 		if m.solveAfterRestart {
 			return m.solve()
 		}
@@ -238,15 +177,21 @@ func (m *stepModel) handleDone(msg operationDoneMsg) (cmd tea.Cmd, needsRestart 
 			return nil, true
 		}
 		m.solveAfterRestart = false
-		m.evaluateStep(msg, true)
-	default:
-		m.evaluateStep(msg, true)
 	}
-	return m.requestView(false), false
+	m.writeFailure(msg.err)
+	return tea.Batch(m.evaluateStep(msg, true), m.requestView(false)), false
+}
+
+// writeFailure says in full why the lab's part of the step has failed, if it has.
+func (m *stepModel) writeFailure(err error) {
+	if err != nil {
+		m.log.Say(transcript.Bad, "✗ "+errorLine(m.common.Lang, err))
+		m.log.Follow()
+	}
 }
 
 // evaluateStep decides whether the step is passed, and records that. asked means that the learner waits for the result.
-func (m *stepModel) evaluateStep(msg operationDoneMsg, asked bool) {
+func (m *stepModel) evaluateStep(msg operationDoneMsg, asked bool) tea.Cmd {
 	st := m.state()
 	if msg.results != nil || msg.err == nil {
 		st.results = nil
@@ -256,66 +201,32 @@ func (m *stepModel) evaluateStep(msg operationDoneMsg, asked bool) {
 	}
 	if msg.err != nil || !kit.AllOK(msg.results) {
 		m.phase = phaseFailed
-		if !asked {
-			return
+		m.reopenChangedLines()
+		if asked {
+			st.effort.failedTries++
 		}
-		m.state().effort.failedTries++
-		if len(msg.results) > 0 && m.panes.focus == stepPane && !m.hasLearnerTask() {
-			m.panes.showPane(checksPane)
-		}
-		return
+		return nil
 	}
-	st.outcome = msg.outcome
+	st.outcome, st.duration = msg.outcome, time.Since(st.effort.startedAt)
 	m.phase = phasePassed
-	m.notice.clear()
-	m.suggestCommands()
-	m.reading = m.index
-	// If the learner is doing something else by now, the page leaves them there: the rest of a typed line must not act as keys, and its
-	// enter must not open the next lesson.
-	elsewhere := m.panes.pager != nil || m.panes.focus == consolePane && !m.console.Empty() || m.keyPressedSinceCheck && (m.panes.focus == consolePane || m.panes.focus == eventsPane)
 	if m.index == len(m.ex.Steps)-1 {
 		m.phase = phaseFinished
-		if !elsewhere {
-			m.panes.setFocus(stepPane) // out of the console, so that q works as a key again
-		}
 	}
-	if !elsewhere {
-		m.panes.showPane(stepPane)
-	}
-	m.hasUnreadAnswer = elsewhere
-	m.panes.scrollTo(stepPane, offsetAtEnd) // the result is at the end
-	st.duration = time.Since(st.effort.startedAt)
-	m.console.forgetLetters() // the hints are final now
-	m.recordAttempt(true)
-	err := m.recorder.Pass(m.ex.ID, string(m.mode), m.current().Name)
-	if m.phase == phaseFinished {
-		err = errors.Join(err, m.recorder.Finish(m.ex.ID, string(m.mode)))
-	}
-	if err != nil {
-		m.notice.set(errorLine(m.common.Lang, err))
-	}
+	m.notice.clear()
+	m.writeOutcome()
+	m.recordPass()
 	m.warnIfUnsaved()
+	return m.pauseEnter()
 }
 
 // nextStep goes to the next step.
 func (m *stepModel) nextStep() tea.Cmd {
-	prose := map[kit.Lang]string{kit.En: m.run.session.Prose(kit.En), kit.Zh: m.run.session.Prose(kit.Zh)}
 	if !m.run.session.Next() {
 		return nil
 	}
-	m.state().prose, m.hasUnreadAnswer = prose, false
 	m.index++
-	m.panes.showPane(stepPane)
+	m.writeHeading(m.index)
 	return m.enterStep()
-}
-
-// showStepText shows the prose of the current step or of an earlier one.
-func (m *stepModel) showStepText(step int) {
-	m.panes.showPane(stepPane)
-	if step >= 0 && step <= m.index && step != m.reading {
-		m.reading = step
-		m.panes.scrollTo(stepPane, 0)
-	}
 }
 
 // predictionScore returns the number of right predictions and of all predictions.
@@ -333,7 +244,7 @@ func (m *stepModel) predictionScore() (right, all int) {
 
 // startOperation starts an operation in the background. Esc cancels it.
 func (m *stepModel) startOperation(op operation, f func(ctx context.Context, s Session) operationDoneMsg) tea.Cmd {
-	m.err, m.trouble, m.keyPressedSinceCheck = nil, kit.Trouble{}, false
+	m.err, m.trouble = nil, kit.Trouble{}
 	m.notice.clear()
 	var checked <-chan struct{}
 	if op != opLabCommand { // it may not run beside the checks
@@ -358,11 +269,9 @@ func (m *stepModel) requestView(poll bool) tea.Cmd {
 func (m *stepModel) handleProgress(p kit.Progress) {
 	switch {
 	case p.Typed != nil:
-		m.run.pacer.setRunning(kit.Cmd{})
-		m.console.Print(p.Typed.Cmd.Echo() + "\n" + p.Typed.Reply)
-		if p.Step == m.current().Name {
-			m.state().replies.add(*p.Typed)
-		}
+		m.noteCommand(p.Typed.Cmd)
+		m.writeCommand(p.Typed.Cmd)
+		m.log.Reply(p.Typed.Reply)
 		if r, ok := lab.ParseRedirect(strings.TrimPrefix(p.Typed.Reply, "(error) ")); ok && m.run.session != nil {
 			r.From = p.Typed.Cmd.Node
 			m.run.session.RecordRedirect(r)
@@ -373,10 +282,8 @@ func (m *stepModel) handleProgress(p kit.Progress) {
 	case p.Step == m.current().Name && m.checks.running():
 		m.handleCheckUpdate(p)
 	case p.Kind == kit.Awaiting && p.Step == m.current().Name && m.run.busy():
-		m.panes.switchToChecks()
 		m.state().checkProgress = assertions.ClipSeen(p.SeenIn(m.common.Lang))
 	case p.Result != nil && p.Step == m.current().Name && m.run.busy():
-		m.panes.switchToChecks()
 		m.state().checkProgress = ""
 		m.state().results = append(m.state().results, assertions.RecordOf(*p.Result))
 	}

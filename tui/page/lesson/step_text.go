@@ -4,334 +4,194 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
-	"slices"
 	"strings"
-
-	"github.com/charmbracelet/x/ansi"
 
 	"redislab/exercises/documents"
 	"redislab/exercises/kit"
-	"redislab/lab/say"
 	"redislab/tui/container"
 	"redislab/tui/i18n"
+	"redislab/tui/internal/transcript"
 	"redislab/tui/widget"
 )
 
-// View returns what the lesson is about, the step's prose, and what there is to do. A playground shows a graph above them.
-func (m *stepModel) View(w, h int, drawGraph func(w, h int) []string) paneBody {
-	if m.phase == phaseStartFailed {
-		return scrollableBody(m.startErrorLines(w), h)
-	}
-	if m.awaitsFault() {
-		return scrollableBody(widget.WrapLines(i18n.LabBreaksSomethingFirst.In(m.common.Lang), w), h)
-	}
-	if m.phase == phasePlayground {
-		if graph := drawGraph(w, h); graph != nil {
-			return scrollableBody(slices.Concat(graph, m.proseLines(w), m.optionalCommands(w)), h)
+// stepEntries says where the parts of a step are in the transcript. An ID is 0 until its part is there.
+type stepEntries struct {
+	heading, prose, firstCommand transcript.ID
+	reply                        transcript.ID // the first command of the latest turn whose result the picture doesn't show
+}
+
+// inBoth returns a text in both languages, so that the transcript can follow a switch.
+func inBoth(text func(kit.Lang) string) kit.Text { return kit.T(text(kit.En), text(kit.Zh)) }
+
+// format fills in a text in both languages.
+func format(text kit.Text, args ...any) kit.Text { return kit.Textf(text.En, text.Zh, args...) }
+
+// expand fills in a text's placeholders.
+func (m *stepModel) expand(text kit.Text) kit.Text {
+	return inBoth(func(l kit.Lang) string { return m.run.expandPlaceholders(text.In(l)) })
+}
+
+// inline is like expand, for Markdown in a line with a single style.
+func (m *stepModel) inline(text kit.Text) kit.Text {
+	return inBoth(func(l kit.Lang) string { return m.common.Markdown.Inline(m.run.expandPlaceholders(text.In(l))) })
+}
+
+// prose returns a text of the lesson as an entry.
+func (m *stepModel) prose(text kit.Text) transcript.Prose {
+	text = m.expand(text)
+	return transcript.Prose{Text: inBoth(func(l kit.Lang) string {
+		return m.withContainerNote(m.stripSearchOffer(text.In(l)), l)
+	})}
+}
+
+func (m *stepModel) say(tone transcript.Tone, text kit.Text) {
+	m.log.Add(transcript.Message{Tone: tone, Text: text})
+}
+
+// titleOf returns the title of the step with an index, without its number.
+func (m *stepModel) titleOf(index int) kit.Text {
+	step := m.ex.Steps[index]
+	return inBoth(func(l kit.Lang) string { return cmp.Or(step.Title.In(l), step.Name) })
+}
+
+// writeHeading begins a step's page. The heading itself is only for scrolling: the line above the transcript has it.
+func (m *stepModel) writeHeading(index int) {
+	heading := transcript.Message{Tone: transcript.Title, Mark: "── ", Text: m.titleOf(index)}
+	m.log.Add(transcript.Gap{})
+	m.steps[index].entries.heading = m.log.Add(heading)
+	m.log.NewPage()
+	m.log.KeepInView(m.log.Next())
+}
+
+// writeSkippedSteps adds the texts of the steps before the one at which the page has opened.
+func (m *stepModel) writeSkippedSteps() {
+	for i, step := range m.ex.Steps[:m.index] {
+		if m.steps[i].entries.heading != 0 {
+			continue
 		}
+		m.writeHeading(i)
+		m.log.Add(m.prose(inBoth(func(l kit.Lang) string {
+			page, _ := m.ex.Page(l) // a lesson without prose has no text to show
+			return page.Steps[step.Name].Body
+		})))
 	}
-	text := append(m.introLines(w), m.proseLines(w)...)
-	task, optional := m.taskLines(w, h), m.optionalCommands(w)
-	if len(task)+len(optional) == 0 {
-		return scrollableBody(text, h)
-	}
-	lines := slices.Concat(text, []string{""}, task, optional)
-	isBlank := func(line string) bool { return strings.TrimSpace(ansi.Strip(line)) == "" }
-	if dense := slices.DeleteFunc(slices.Clone(lines), isBlank); len(lines) > h && len(dense) <= h { // one page is better than two
-		return scrollableBody(dense, h)
-	}
-	b := scrollableBody(lines, h)
-	b.lastItemLines = len(task) + len(optional)
-	if m.commandsHidden() && !m.isPassed() && m.unmet() == nil {
-		b.lastItemLines -= m.newestHintStart(task)
-	}
-	if !m.isPassed() && len(task) > 0 {
-		b.extraTailLines = len(optional)
-	}
-	return b
 }
 
-// showsOnlyAnswer reports whether to leave the step's text out, because the learner has read it and now looks for the answer below.
-func (m *stepModel) showsOnlyAnswer() bool {
-	return m.ex.Shown && m.isPassed()
+// writeText adds what the learner reads at the beginning of the step.
+func (m *stepModel) writeText() {
+	m.writeIntro()
+	if !m.showsGoalOnly() {
+		m.writeProse()
+	}
+	m.log.Present(m.state().entries.heading + 1)
 }
 
-// introLines returns what the lesson is about, above its first step. In a document, a section's summary stands above
-// the section's first step, and a borrowed lesson is introduced by its title too.
-func (m *stepModel) introLines(w int) (lines []string) {
-	if m.showsOnlyAnswer() {
-		return nil
-	}
-	lang := m.common.Lang
-	section, index, inDocument := m.common.Walk.SectionOf(m.reading)
+// writeIntro says what the lesson is about, before its first step. In a document, a section's summary stands before the
+// section's first step, and a borrowed lesson is introduced by its title too.
+func (m *stepModel) writeIntro() {
+	section, index, inDocument := m.common.Walk.SectionOf(m.index)
 	beginsSection, isBorrowed := inDocument && index == 0, inDocument && m.ex.Chapter != documents.ChapterID
 	if beginsSection {
-		lines = append(m.common.Markdown.Lines(section.Summary.In(lang), w), "")
+		m.log.Add(transcript.Prose{Text: section.Summary}, transcript.Gap{})
 	}
-	if isBorrowed && m.reading == 0 {
-		lines = append(lines, widget.WrapStyled(m.common.Theme.Bold, m.ex.Title.In(lang), w)...)
+	if m.index > 0 || m.ex.Free {
+		return
 	}
-	summary := m.ex.Summary.In(lang)
-	if summary != "" && m.reading == 0 && (isBorrowed || !beginsSection) {
-		lines = append(append(lines, m.common.Markdown.Lines(summary, w)...), "")
+	if isBorrowed {
+		m.say(transcript.Strong, m.ex.Title)
 	}
-	return lines
+	if m.ex.Summary.En != "" && (isBorrowed || !beginsSection) {
+		m.log.Add(transcript.Prose{Text: m.ex.Summary}, transcript.Gap{})
+	}
 }
 
-func (m *stepModel) proseLines(w int) []string {
-	t, lang := m.common.Theme, m.common.Lang
-	step := m.ex.Steps[m.reading]
-	title := cmp.Or(step.Title.In(lang), step.Name)
-	if !m.ex.Free {
-		title = m.numbered(m.reading, title)
+// writeProse adds the step's own text, unless it is there.
+func (m *stepModel) writeProse() {
+	if m.state().entries.prose == 0 {
+		m.state().entries.prose = m.log.Add(transcript.Prose{}, transcript.Gap{})
+		m.refreshProse()
 	}
-	lines := widget.WrapStyled(t.Title, title, w)
-	if m.run.session == nil || m.showsOnlyAnswer() {
-		return lines
-	}
-	if m.showsGoalOnly() && !m.showsEarlier() && m.state().effort.hintsAsked == 0 && !m.isPassed() {
-		return append(lines, m.goalLines(w)...)
-	}
-	text := m.steps[m.reading].prose[lang]
-	switch {
-	case !m.showsEarlier():
-		text = m.run.session.Prose(lang)
-	case text == "": // the step was passed in an earlier session
-		if p, err := m.ex.Page(lang); err == nil {
-			text = m.run.session.Expand(p.Steps[step.Name].Body)
-		}
-	}
-	return append(lines, m.common.Markdown.Lines(m.withContainerNote(m.stripSearchOffer(text)), w)...)
 }
 
-// taskLines returns what there is to do in the step: the question or the lines to type, and finally the answer.
-// The answer is brief if that saves a page of h lines.
-func (m *stepModel) taskLines(w, h int) []string {
-	if m.run.session == nil {
-		return nil
+// refreshProse fills in the step's text again, since roles and values may have changed.
+func (m *stepModel) refreshProse() {
+	id := m.state().entries.prose
+	if id == 0 {
+		return
 	}
-	if m.showsEarlier() {
-		return m.resultLines(m.reading, w, inFull)
+	now := m.prose(inBoth(m.run.session.Prose))
+	if m.log.Entry(id) == now {
+		return
 	}
-	if m.phase == phasePredicting {
-		return m.questionLines(w)
+	m.log.Set(id, now)
+	subject := []string{now.Text.En}
+	if q := m.current().Question; q != nil {
+		subject = append(subject, q.Text.En, q.Explain.En)
 	}
-	switch {
-	case m.isPassed():
-		full, brief := m.passedLines(w, inFull), m.passedLines(w, inBrief)
-		if pageCount(len(brief), h) < pageCount(len(full), h) {
-			return brief
-		}
-		return full
-	case m.isUnsolvable():
-		return m.unsolvableReason(w)
-	case m.unmet() != nil:
-		return m.unmetLines(w)
+	for _, c := range m.current().Checks {
+		subject = append(subject, c.Name.En)
 	}
-	return slices.Concat(m.commandLines(w), m.failingCheckLines(w), m.failureLines(w), m.resultLines(m.index, w, inFull))
+	m.log.SetSubject(strings.Join(subject, "\n"))
 }
 
-// resultDetail is how much the page says of a result.
-type resultDetail int
-
-const (
-	inFull  resultDetail = iota
-	inBrief              // a line for each check and each proof, and the answer without its question
-)
-
-// passedLines returns the result of the current step, which has passed.
-func (m *stepModel) passedLines(w int, detail resultDetail) []string {
-	lines := append(m.proofLines(w, detail), m.resultLines(m.index, w, detail)...)
-	if m.phase != phaseFinished {
-		return lines
-	}
-	end := m.summaryLines(w)
-	if len(end) > 0 && len(lines) > 0 && detail == inFull {
-		lines = append(lines, "")
-	}
-	return append(lines, end...)
-}
-
-// resultLines returns what a step showed: its measurements and the answer to its question.
-func (m *stepModel) resultLines(step, w int, detail resultDetail) []string {
-	var lines []string
-	if !m.hasLoadProgram() { // the figures of a program have a pane of their own
-		lines = m.measureLines(m.ex.Steps[step], w)
-	}
-	if o := m.steps[step].outcome; o != nil {
-		lines = append(lines, m.predictionOutcome(*o, m.ex.Steps[step].Question, w, detail)...)
-	}
-	if end := m.ex.Steps[step].Ending.In(m.common.Lang); end != "" && (step < m.index || m.isPassed()) {
-		lines = append(lines, m.common.Markdown.Lines(m.withContainerNote(m.run.session.Expand(end)), w)...)
-	}
-	return lines
-}
-
-// commandLines returns the lines that the learner or the lab types in the step.
-func (m *stepModel) commandLines(w int) []string {
-	lang := m.common.Lang
-	if m.needsSetup() {
-		return nil
-	}
-	if m.commandsHidden() {
-		return m.hintLines(w)
-	}
-	head := i18n.LabTypesHeading.In(lang)
-	if m.hasLearnerTask() {
-		head = i18n.TypeProgramsHeading.In(lang)
-		if slices.ContainsFunc(m.run.session.Commands(), func(c kit.Cmd) bool { return c.Input() != c.Line }) {
-			head = i18n.TypeCommandsHeading.In(lang)
-		}
-	}
-	lines := m.appendCommands(nil, head, m.run.session.Commands(), w)
-	if m.phase == phaseReady && m.current().Do != nil && m.common.Walk.IsOnRoute() { // the text is ahead of the picture
-		lines = append(widget.WrapStyled(m.common.Theme.Faint, i18n.NotSetUpYet.In(lang), w), lines...)
-	}
-	if m.isInProgress() && m.hasLearnerTask() && len(m.run.session.Commands()) == 0 {
-		lines = append(lines, widget.WrapLines(i18n.SolveHint.In(lang), w)...)
-	}
-	return lines
-}
-
-// unsolvableReason says which check can no longer hold.
-func (m *stepModel) unsolvableReason(w int) []string {
-	lang := m.common.Lang
-	lines := widget.WrapStyled(m.common.Theme.Warn, fmt.Sprintf(i18n.CheckCannotPass.In(lang), m.run.expandPlaceholders(m.trouble.Lost.In(lang))), w)
-	return append(lines, widget.WrapLines(i18n.UnsolvableHint.In(lang), w)...)
-}
-
-// optionalCommands returns commands that only show something.
-func (m *stepModel) optionalCommands(w int) []string {
-	if m.run.session == nil || m.showsEarlier() || m.phase == phasePredicting || m.needsSetup() || m.isPassed() {
-		return nil
-	}
-	if m.unmet() != nil {
-		return nil
-	}
-	if m.commandsHidden() && m.state().effort.hintsAsked == 0 { // where to look is a hint too
-		return nil
-	}
-	head := i18n.TryCommands.In(m.common.Lang)
-	if len(m.run.session.Commands()) > 0 && !m.commandsHidden() {
-		head = i18n.TryAfterwards.In(m.common.Lang)
-	}
-	return m.appendCommands(nil, head, m.run.session.Look(), w)
-}
-
-func (m *stepModel) appendCommands(lines []string, head string, cmds []kit.Cmd, w int) []string {
-	if len(cmds) == 0 {
-		return lines
-	}
-	lines = append(lines, m.common.Theme.Bold.Render(head))
-	node := 0
-	for _, c := range cmds {
-		node = max(node, widget.Width(c.Node))
-	}
-	indent := min(node+5, w/2)
-	for _, c := range cmds {
-		name, indent := "  @"+c.Node, indent
-		if c.Input() == c.Line {
-			name, indent = "  $", 4
-		}
-		for _, l := range widget.WrapLines(c.Line, max(1, w-indent)) {
-			lines = append(lines, m.common.Theme.Accent.Render(widget.FitWidth(name, indent)+l))
-			name = strings.Repeat(" ", max(0, indent-2)) + "↪" // the command goes on
-		}
-	}
-	return lines
-}
-
-func (m *stepModel) questionLines(w int) []string {
-	t, q := m.common.Theme, m.current().Question
-	lines := widget.WrapStyled(t.Bold, "? "+m.formatInline(q.Text), w)
+// questionLines returns the open question with its choices.
+func (m *stepModel) questionLines(s transcript.Style) []string {
+	q := m.current().Question
+	lines := transcript.Message{Tone: transcript.Strong, Mark: "? ", Text: m.inline(q.Text)}.Lines(s)
 	for i, choice := range q.Choices {
-		lines = append(lines, widget.ChoiceLines(t, i, m.choiceCursor, m.formatInline(choice.Text), w, choiceTarget(i))...)
+		text := m.inline(choice.Text).In(s.Lang)
+		lines = append(lines, widget.ChoiceLines(s.Theme, i, m.choiceCursor, text, s.Width, choiceTarget(i))...)
 	}
 	return lines
 }
 
-// formatInline formats a question or a choice for the screen.
-func (m *stepModel) formatInline(text kit.Text) string {
-	return m.common.Markdown.Inline(m.run.session.Expand(text.In(m.common.Lang)))
+// writePrediction adds the question with the learner's answer.
+func (m *stepModel) writePrediction() {
+	q := m.current().Question
+	answer := format(i18n.YouSaid, m.inline(q.Choices[m.state().guess].Text))
+	m.log.Add(
+		transcript.Message{Tone: transcript.Strong, Mark: "? ", Text: m.inline(q.Text)},
+		transcript.Message{Tone: transcript.Quiet, Mark: "  ", Text: answer},
+		transcript.Gap{},
+	)
 }
 
-// predictionOutcome compares the prediction with the result of the run.
-func (m *stepModel) predictionOutcome(o kit.Outcome, q *kit.Question, w int, detail resultDetail) []string {
-	t, lang := m.common.Theme, m.common.Lang
-	verdict, style := i18n.NoPrediction.In(lang), t.Bold
-	switch {
-	case o.Right:
-		verdict, style = fmt.Sprintf(i18n.PredictionRight.In(lang), m.formatInline(q.Choices[o.Guess].Text)), t.Good
-	case o.Guess >= 0:
-		verdict, style = fmt.Sprintf(i18n.PredictionWrong.In(lang), m.formatInline(q.Choices[o.Guess].Text)), t.Warn
-	}
-	actual := fmt.Sprintf(i18n.ActualOutcomeFmt.In(lang), m.formatInline(q.Choices[o.Correct].Text))
-	if detail == inBrief && !o.Right && o.Guess >= 0 {
-		verdict = i18n.PredictionMissed.In(lang) + actual
-	}
-	text := widget.WrapStyled(style, verdict, w)
-	if detail == inFull {
-		text = append(widget.WrapStyled(t.Faint, "? "+m.formatInline(q.Text), w), text...)
-	}
-	if !o.Right && (detail == inFull || o.Guess < 0) {
-		text = append(text, widget.WrapLines(actual, w)...)
-	}
-	return append(text, m.common.Markdown.Lines(m.withContainerNote(m.run.session.Expand(q.Explain.In(lang))), w)...)
+// beginTurn shows the end of the transcript, because the learner sends something.
+func (m *stepModel) beginTurn() {
+	m.state().entries.reply = 0
+	m.log.Follow()
 }
 
-func (m *stepModel) measureLines(step kit.Step, w int) []string {
-	var lines []string
-	for _, x := range m.run.session.Measures() {
-		if x.Step == step.Name {
-			lines = append(lines, widget.WrapLines("  "+fmt.Sprintf(i18n.MeasureFmt.In(m.common.Lang), x.Name.In(m.common.Lang), x.Value), w)...)
-		}
+// noteCommand records that a command is the transcript's next entry.
+func (m *stepModel) noteCommand(c kit.Cmd) {
+	entries := &m.state().entries
+	entries.firstCommand = cmp.Or(entries.firstCommand, m.log.Next())
+	if entries.reply == 0 && labSpecOf(c).Name == "" {
+		entries.reply = m.log.Next()
 	}
-	if len(lines) == 0 {
-		return nil
-	}
-	return append([]string{m.common.Theme.Bold.Render(i18n.MeasuredHeading.In(m.common.Lang))}, lines...)
 }
 
-func (m *stepModel) summaryLines(w int) []string {
-	lang := m.common.Lang
-	if m.ex.Shown || m.common.Walk != nil { // a document goes on after the lesson
-		return nil
-	}
-	lines := []string{m.common.Theme.Good.Render("✓ " + i18n.LessonDoneBody.In(lang))}
-	if m.ex.Challenge {
-		lines = append(lines, widget.WrapLines(m.scoreLine(), w)...)
-		if st := m.state(); st.effort.sawSolution && !st.solvedByLab {
-			lines = append(lines, widget.WrapLines(i18n.NoPointsSawSolution.In(lang), w)...)
-		}
-	}
-	if right, all := m.predictionScore(); all > 0 {
-		lines = append(lines, widget.WrapLines(fmt.Sprintf(i18n.PredictionScoreFmt.In(lang), right, all), w)...)
-	}
-	return lines
-}
-
-func (m *stepModel) startErrorLines(w int) []string {
-	if m.run.own.start.From.Exists() { // what to do comes first, since the error may fill the pane
-		advice := widget.WrapStyled(m.common.Theme.Bold, i18n.NodesCannotStart.In(m.common.Lang), w)
-		return append(advice, widget.WrapLines(kit.FailureText(m.err).In(m.common.Lang), w)...)
-	}
-	lines := []string{m.common.Theme.Bad.Render(i18n.StartFailed.In(m.common.Lang)), ""}
-	lines = append(lines, widget.WrapLines(say.In(m.common.Lang, m.err), w)...)
-	return append(append(lines, ""), widget.WrapLines(i18n.StartFailedHint.In(m.common.Lang), w)...)
+// writeCommand adds a command that didn't go through the console.
+func (m *stepModel) writeCommand(c kit.Cmd) {
+	m.log.Add(transcript.Command{Prompt: strings.TrimSuffix(c.Echo(), c.Line), Line: c.Line})
 }
 
 func oneLine(s string) string { return strings.Join(strings.Fields(s), " ") }
 
-// withContainerNote adds to a lesson's text how to run a shell command in it, if the command names a port that exists only inside the container.
-func (m *stepModel) withContainerNote(prose string) string {
-	if m.common.Container == "" || !regexp.MustCompile("`(redis-cli|nc) [^`]*[ :][0-9]{4,5}\\b").MatchString(prose) {
+// shellCommandPattern matches a command for the learner's own shell that names a port.
+var shellCommandPattern = regexp.MustCompile("`(redis-cli|nc) [^`]*[ :][0-9]{4,5}\\b")
+
+// withContainerNote adds to a lesson's text how to run such a command, if the port exists only inside the container.
+func (m *stepModel) withContainerNote(prose string, lang kit.Lang) string {
+	if m.common.Container == "" || !shellCommandPattern.MatchString(prose) {
 		return prose
 	}
-	return prose + "\n\n" + fmt.Sprintf(i18n.ContainerShellHint.In(m.common.Lang), container.ExecCommandLine(m.common.Container, "redis-cli"))
+	command := container.ExecCommandLine(m.common.Container, "redis-cli")
+	return prose + "\n\n" + fmt.Sprintf(i18n.ContainerShellHint.In(lang), command)
 }
 
 // searchOfferPattern matches a line of a lesson's text that offers the search.
-var searchOfferPattern = regexp.MustCompile("(?m)^.*`x`.*\n?")
+var searchOfferPattern = regexp.MustCompile("(?m)^.*`/?x`.*\n?")
 
 // stripSearchOffer removes the offer to search from a text, if the learner may not search.
 func (m *stepModel) stripSearchOffer(text string) string {

@@ -47,7 +47,7 @@ func (m *stepModel) mustReset() bool {
 	case phaseLearnersTurn:
 		return m.isUnsolvable()
 	case phaseFailed:
-		return m.isUnsolvable() || !m.hasLearnerTask() || len(m.state().results) == 0 && !m.checks.isShownRunning()
+		return m.isUnsolvable() || !m.hasTask() || len(m.state().results) == 0 && !m.checks.isShownRunning()
 	}
 	return false
 }
@@ -60,12 +60,14 @@ func (m *stepModel) troubleStatus() string {
 	switch {
 	case m.isUnsolvable():
 		return i18n.StepUnsolvable.In(lang)
+	case m.mustGoBack():
+		return i18n.UnmetGoBack.In(lang)
+	case m.unmet() != nil && len(m.dueLines().open()) == 0:
+		return i18n.RepairUnderWay.In(lang)
 	case m.unmet() != nil:
-		return m.unmetStatus()
+		return i18n.UnmetRepair.In(lang)
 	case m.mustReset():
 		return fmt.Sprintf(i18n.UndoChanges.In(lang), m.unexpectedChanges())
-	case m.panes.focus == consolePane: // letters are text there, so the hint names other keys
-		return fmt.Sprintf(i18n.UnexpectedChangeInConsole.In(lang), m.unexpectedChanges())
 	}
 	return fmt.Sprintf(i18n.UnexpectedChange.In(lang), m.unexpectedChanges())
 }

@@ -3,8 +3,11 @@ package recap
 import (
 	"slices"
 
+	tea "github.com/charmbracelet/bubbletea"
+
 	"redislab/exercises"
 	"redislab/exercises/kit"
+	"redislab/tui/page"
 	"redislab/tui/state"
 )
 
@@ -17,10 +20,18 @@ type Progress interface {
 
 // Course is what the page is built from.
 type Course struct {
-	Path     []kit.Exercise // the first path, or the plan of a class
+	Path     []kit.Exercise // the first path, the plan of a class, the tour, or the lessons of a document
 	Chapters []kit.Chapter  // all lessons that the page may suggest
 	Progress Progress
 	CanRun   func(kit.Exercise) bool
+	Onward   *Onward // nil if the page only leads back
+}
+
+// Onward is where the page leads.
+type Onward struct {
+	Playground page.OpenPlayground
+	NextTitle  kit.Text
+	Next       tea.Msg
 }
 
 // lessonProgress is a lesson of the path with what the learner did in it.
@@ -68,6 +79,7 @@ func (c Course) pathLessons() (all []lessonProgress) {
 				l.predictions = append(l.predictions, p)
 			}
 		}
+		l.finished = l.finished || len(l.passedSteps) == len(ex.Steps) // a document takes only some steps of a lesson
 		if l.finished || len(l.passedSteps) > 0 || c.CanRun(ex) {
 			all = append(all, l)
 		}

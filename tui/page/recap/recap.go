@@ -1,5 +1,6 @@
-// Package recap is the summary at the end of the first path. It has four parts: what the learner saw, the wrong predictions with their
-// answers, the commands to run first in an incident, and the lessons to take next. It is built from the stored records alone.
+// Package recap is the summary at the end of the first path, the tour or a document. It has four parts: what the
+// learner saw, the wrong predictions with their answers, the commands to run first in an incident, and the lessons to
+// take next. It is built from the stored records alone.
 //
 //	m := recap.New(common, recap.Course{Path: path, Chapters: chapters, Progress: store, CanRun: canRun}, save)
 //	cmd := m.Update(msg)          // w saves the page as Markdown, a asks the missed questions again
@@ -25,12 +26,16 @@ const (
 	tabCount
 )
 
+// The keys for Onward.
+const playgroundKey, nextKey = "p", "n"
+
 // Model is the page.
 type Model struct {
 	common       *page.Common
 	keys         page.KeyMap
 	lessons      []lessonProgress
 	suggestions  []suggestion
+	onward       *Onward
 	saveMarkdown func(markdown string) (file string, err error)
 
 	tab           int
@@ -43,7 +48,10 @@ type Model struct {
 // New returns the page. save writes a new file and returns its name.
 func New(c *page.Common, course Course, save func(markdown string) (file string, err error)) *Model {
 	lessons := course.pathLessons()
-	return &Model{common: c, keys: page.RecapKeys(), lessons: lessons, suggestions: course.suggestLessons(lessons), saveMarkdown: save}
+	return &Model{
+		common: c, keys: page.RecapKeys(), saveMarkdown: save,
+		lessons: lessons, suggestions: course.suggestLessons(lessons), onward: course.Onward,
+	}
 }
 
 // Update handles keys.
@@ -56,6 +64,13 @@ func (m *Model) Update(key tea.KeyMsg) tea.Cmd {
 	}
 	if m.quiz == nil && m.tab == nextLessonsTab && number >= 1 && number <= len(m.suggestions) {
 		return page.Send(page.OpenLesson{ID: m.suggestions[number-1].lesson.ID})
+	}
+	switch {
+	case m.onward == nil || m.quiz != nil:
+	case key.String() == playgroundKey:
+		return page.Send(m.onward.Playground)
+	case key.String() == nextKey:
+		return page.Send(m.onward.Next)
 	}
 	switch action {
 	case page.SaveRecap:

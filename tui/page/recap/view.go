@@ -54,11 +54,24 @@ func (m *Model) tabBar() string {
 
 // noticeLines returns at least one line. A file's name or an error may need more.
 func (m *Model) noticeLines() (lines []string) {
+	if m.notice == "" && m.onward != nil && m.quiz == nil {
+		return []string{m.onwardLine()}
+	}
 	style := m.common.Theme.Good
 	if m.noticeIsError {
 		style = m.common.Theme.Bad
 	}
 	return widget.Indent(" ", widget.WrapStyled(style, widget.Truncate(m.notice, 400), min(m.common.Width, maxWidth)-2))
+}
+
+func (m *Model) onwardLine() string {
+	t, lang := m.common.Theme, m.common.Lang
+	offer := func(key, label string) string {
+		return t.Target(t.Key.Render(key)+" "+t.Bold.Render(label), widget.Press(key))
+	}
+	next := fmt.Sprintf(i18n.RecapNext.In(lang), m.onward.NextTitle.In(lang))
+	line := " " + offer(playgroundKey, i18n.RecapPlayground.In(lang)) + t.Faint.Render(" · ") + offer(nextKey, next)
+	return widget.Truncate(line, min(m.common.Width, maxWidth))
 }
 
 func (m *Model) lines(w int) (lines []string) {

@@ -1,0 +1,71 @@
+package app
+
+import (
+	"slices"
+
+	"redislab/exercises/kit"
+	"redislab/exercises/play"
+	"redislab/exercises/walkthrough"
+	"redislab/lab"
+	"redislab/tui/i18n"
+	"redislab/tui/page"
+	"redislab/tui/page/recap"
+)
+
+// openRecap opens the summary of the first path, or of the class's plan.
+func (m *Model) openRecap() { m.openRecapOf(m.lessonList.PathLessons(), nil) }
+
+func (m *Model) openRecapOf(lessons []kit.Exercise, onward *recap.Onward) {
+	course := recap.Course{Path: lessons, Chapters: m.cfg.Chapters, Progress: m.cfg.Store, CanRun: m.lessonList.CanRun}
+	if !m.cfg.HasClassPlan { // there, the teacher has chosen what follows
+		course.Onward = onward
+	}
+	m.recap = recap.New(m.common, course, m.cfg.SaveSummary)
+}
+
+// openTourRecap sums up the tour, which leads on to the first document.
+func (m *Model) openTourRecap(tour kit.Exercise) {
+	m.openRecapOf([]kit.Exercise{tour}, onwardFrom(tour, walkthrough.Routes()))
+}
+
+// openDocumentRecap sums up a document's main route.
+func (m *Model) openDocumentRecap(d walkthrough.Document) {
+	routes, lessons := walkthrough.Routes(), d.Lessons()
+	at := slices.IndexFunc(routes, func(other walkthrough.Document) bool { return other.ID == d.ID })
+	m.openRecapOf(recordedLessons(d), onwardFrom(lessons[len(lessons)-1], routes[at+1:]))
+}
+
+// recordedLessons returns the lessons under which a route's progress is recorded, each with the route's steps only.
+func recordedLessons(d walkthrough.Document) (lessons []kit.Exercise) {
+	for _, section := range d.Sections {
+		for _, step := range section.Steps {
+			from := step.Origin()
+			i := slices.IndexFunc(lessons, func(ex kit.Exercise) bool { return ex.ID == from.Lesson.ID })
+			if i < 0 {
+				i, lessons = len(lessons), append(lessons, *from.Lesson)
+				lessons[i].Steps = nil
+			}
+			lessons[i].Steps = append(lessons[i].Steps, from.Lesson.Steps[from.Index])
+		}
+	}
+	return lessons
+}
+
+// onwardFrom offers the playground that is most like a lesson, and the first of some documents or else the start screen.
+func onwardFrom(last kit.Exercise, documents []walkthrough.Document) *recap.Onward {
+	topology, nodes := "one-to-many", last.Topology().Nodes
+	switch {
+	case slices.ContainsFunc(nodes, func(n lab.NodeSpec) bool { return n.Cluster }):
+		topology = "cluster"
+	case slices.ContainsFunc(nodes, func(n lab.NodeSpec) bool { return n.Sentinel }):
+		topology = "sentinel"
+	}
+	onward := &recap.Onward{
+		Playground: page.OpenPlayground{Topology: play.WithShortTimeout(topology)},
+		NextTitle:  i18n.StartScreen, Next: page.OpenStartScreen{},
+	}
+	if len(documents) > 0 {
+		onward.NextTitle, onward.Next = documents[0].Title, page.OpenDocument{ID: documents[0].ID}
+	}
+	return onward
+}

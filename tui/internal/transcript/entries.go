@@ -1,0 +1,142 @@
+package transcript
+
+import (
+	"slices"
+
+	"github.com/charmbracelet/lipgloss"
+
+	"redislab/exercises/kit"
+	"redislab/tui/internal/assertions"
+	"redislab/tui/widget"
+)
+
+// maxTextWidth limits sentences, since longer lines are hard to read. Commands and replies take the whole width.
+const maxTextWidth = 118
+
+func (s Style) textWidth() int { return min(s.Width, maxTextWidth) }
+
+func sizeOf(t kit.Text) int { return len(t.En) + len(t.Zh) }
+
+// Gap is an empty line. It gives way if the rest then fits on the screen.
+type Gap struct{}
+
+// Lines implements Entry.
+func (Gap) Lines(Style) []string { return []string{""} }
+
+func (Gap) size() int { return 0 }
+
+// Prose is a text in Markdown.
+type Prose struct{ Text kit.Text }
+
+// Lines implements Entry.
+func (p Prose) Lines(s Style) []string { return s.Markdown.Lines(p.Text.In(s.Lang), s.textWidth()) }
+
+func (p Prose) size() int { return sizeOf(p.Text) }
+
+// Tone says how a Message looks.
+type Tone int
+
+// The tones.
+const (
+	Plain Tone = iota
+	Quiet
+	Strong
+	Title
+	Good
+	Warning
+	Bad
+)
+
+// Style returns the tone's style in a theme.
+func (tone Tone) Style(t *widget.Theme) lipgloss.Style {
+	return [...]lipgloss.Style{
+		Quiet: t.Faint, Strong: t.Bold, Title: t.Title, Good: t.Good.Bold(true), Warning: t.Warn, Bad: t.Bad,
+	}[tone]
+}
+
+// Message is a sentence of the lab. Its further lines are indented by the width of Mark.
+type Message struct {
+	Tone Tone
+	Mark string
+	Text kit.Text
+}
+
+// Lines implements Entry.
+func (m Message) Lines(s Style) []string {
+	lines := widget.Indent(m.Mark, widget.WrapLines(m.Text.In(s.Lang), s.textWidth()-widget.Width(m.Mark)))
+	if m.Tone == Plain {
+		return lines
+	}
+	style := m.Tone.Style(s.Theme)
+	for i := range lines {
+		lines[i] = style.Render(lines[i])
+	}
+	return lines
+}
+
+func (m Message) size() int { return sizeOf(m.Text) }
+
+// Say adds a message that exists in one language only, and may quote a learner's data.
+func (l *Log) Say(tone Tone, text string) {
+	text = Printable(widget.Clip(text, MaxLineBytes))
+	l.Add(Message{Tone: tone, Text: kit.T(text, text)})
+}
+
+// Command is a line that was sent, after the prompt that says where it went.
+type Command struct{ Prompt, Line string }
+
+// maxCommandBytes is how much of a command is shown. It may hold a large value.
+const maxCommandBytes = 600
+
+// Lines implements Entry.
+func (c Command) Lines(s Style) []string {
+	line := Printable(widget.Clip(c.Line, maxCommandBytes))
+	lines := widget.WrapStyled(s.Theme.Bold, line, max(1, s.Width-widget.Width(c.Prompt)))
+	return widget.Indent(s.Theme.Accent.Render(c.Prompt), lines)
+}
+
+func (c Command) size() int { return len(c.Line) }
+
+// Offer lists lines to type, after a short label.
+type Offer struct {
+	Label    kit.Text
+	Commands []kit.Cmd
+}
+
+// Lines implements Entry.
+func (o Offer) Lines(s Style) (lines []string) {
+	const goesOn = "↪ "
+	label := o.Label.In(s.Lang)
+	for _, c := range o.Commands {
+		for i, line := range widget.WrapLines(c.Input(), s.Width-widget.Width(label+goesOn)) {
+			if i > 0 {
+				line = goesOn + line
+			}
+			lines = append(lines, s.Theme.Accent.Render(line))
+		}
+	}
+	return widget.Indent(s.Theme.Bold.Render(label), lines)
+}
+
+func (o Offer) size() (n int) {
+	for _, c := range o.Commands {
+		n += len(c.Line)
+	}
+	return n
+}
+
+// Check is a check that has passed: its whole sentence, and one line of its proof.
+type Check struct {
+	Name   kit.Text
+	Result assertions.Record
+}
+
+// Lines implements Entry.
+func (c Check) Lines(s Style) []string {
+	lines := widget.Indent(s.Theme.Good.Render("✓ "), widget.WrapLines(c.Name.In(s.Lang), s.textWidth()-2))
+	proofs := c.Result.Proofs(s.Lang)
+	firstCall := slices.IndexFunc(proofs, func(p assertions.Proof) bool { return p.Call != "" })
+	return append(lines, "  "+proofs[max(0, firstCall)].Line(s.Theme, s.Width-2))
+}
+
+func (c Check) size() int { return sizeOf(c.Name) + sizeOf(c.Result.Seen) }

@@ -1,0 +1,125 @@
+package transcript
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"redislab/tui/i18n"
+	"redislab/tui/internal/assertions"
+	"redislab/tui/widget"
+)
+
+// maxBytesPerCell bounds the work on a line before it is measured.
+const maxBytesPerCell = 4
+
+var (
+	// termPattern matches code in Markdown, and the names of fields such as master_link_status.
+	termPattern = regexp.MustCompile("`[^`\n]{3,}`|[a-z0-9]+(_[a-z0-9]+)+")
+	// verdictPattern matches the lines that matter in any step.
+	verdictPattern = regexp.MustCompile(`^(\[(OK|ERR|WARNING)\]|\*\*\*|\(error\)|role:|cluster_state:)|,fail\b`)
+	// fieldNamePattern matches a line of an array in which the value may follow on the next line.
+	fieldNamePattern = regexp.MustCompile(`[13579]\) "[a-z-]+"$`)
+)
+
+// SetSubject says what the next replies are about. A folded reply keeps the lines that have this Markdown's code.
+func (l *Log) SetSubject(markdown string) {
+	l.subject = nil
+	for _, term := range termPattern.FindAllString(markdown, -1) {
+		l.subject = append(l.subject, strings.Trim(term, "`"))
+	}
+	slices.Sort(l.subject)
+	l.subject = slices.Compact(l.subject)
+}
+
+// folded returns the most relevant lines in their order, and a note that says how to see all.
+func (r reply) folded(s Style) (rows []string) {
+	shown := r.relevantLines(s.ReplyRows)
+	spare := s.ReplyRows - len(shown)
+	for n, i := range shown {
+		if r.isOpen && n == len(shown)-1 { // it may be a question
+			spare = max(spare, 2)
+		}
+		line := assertions.ShortenIDs(widget.Clip(r.lines[i], maxBytesPerCell*s.Width*(1+spare)))
+		wrapped := widget.WrapLines(line, s.Width)
+		if len(wrapped) > 1+spare {
+			wrapped = append(wrapped[:spare], widget.Truncate(strings.Join(wrapped[spare:], " "), s.Width))
+		}
+		spare -= len(wrapped) - 1
+		rows = append(rows, wrapped...)
+	}
+	note := i18n.ReplyShortened.In(s.Lang)
+	if len(shown) < len(r.lines) {
+		note = fmt.Sprintf(i18n.ReplyFolded.In(s.Lang), len(shown), len(r.lines)+r.dropped)
+	}
+	if r.isOpen {
+		return slices.Insert(rows, 0, s.Theme.Faint.Render(note))
+	}
+	return append(rows, s.Theme.Faint.Render(note))
+}
+
+// relevantLines returns the ascending indices of at most n lines. Among equals, it prefers the beginning of a reply
+// and the end of an output.
+func (r reply) relevantLines(n int) (indices []int) {
+	for i, line := range r.lines {
+		if strings.TrimSpace(line) != "" {
+			indices = append(indices, i)
+		}
+	}
+	if r.isOutput {
+		slices.Reverse(indices)
+	}
+	if !r.isOpen {
+		scores := r.scores(n)
+		slices.SortStableFunc(indices, func(a, b int) int { return cmp.Compare(scores[b], scores[a]) })
+	}
+	indices = indices[:min(n, len(indices))]
+	slices.Sort(indices)
+	return indices
+}
+
+// scores rates each line. A term counts the more, the fewer lines have it, and not at all if more than n do.
+func (r reply) scores(n int) []int {
+	scores := make([]int, len(r.lines))
+	rate := func(matches func(line string) bool) {
+		var found []int
+		for i, line := range r.lines {
+			if matches(line) {
+				found = append(found, i)
+			}
+		}
+		for _, i := range found {
+			scores[i] = max(scores[i], n+1-len(found))
+			if i+1 < len(scores) && fieldNamePattern.MatchString(r.lines[i]) {
+				scores[i+1] = scores[i]
+			}
+		}
+	}
+	rate(verdictPattern.MatchString)
+	for _, term := range r.subject {
+		rate(func(line string) bool { return strings.Contains(line, term) })
+	}
+	return scores
+}
+
+// Unfold returns the last folded reply that is in the window or above it on the same page, and its command. It returns
+// no lines if there is none.
+func (w Window) Unfold() (command string, lines []string) {
+	l := w.log
+	for id := w.last.entry; id >= max(l.first, min(w.from.entry, l.reader.page)); id-- {
+		switch e := l.Entry(id).(type) {
+		case reply:
+			_, fits := e.unfolded(w.frame.Style)
+			if !fits && lines == nil {
+				lines = e.all(w.frame.Lang)
+			}
+		case Command:
+			if lines != nil {
+				return Printable(e.Prompt + widget.Clip(e.Line, maxCommandBytes)), lines
+			}
+		}
+	}
+	return "", lines
+}

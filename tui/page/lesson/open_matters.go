@@ -1,0 +1,146 @@
+package lesson
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"redislab/exercises/kit"
+	"redislab/lab/say"
+	"redislab/tui/i18n"
+	"redislab/tui/internal/assertions"
+	"redislab/tui/internal/transcript"
+	"redislab/tui/lanes"
+	"redislab/tui/widget"
+)
+
+// What is still open stands at the end of the transcript, below any commands, and is drawn anew for each frame.
+
+// openLines returns these lines, for a transcript of h rows.
+func (m *Model) openLines(s transcript.Style, h int) []string {
+	if m.step.phase == phasePlayground {
+		return m.playgroundLines(s, h)
+	}
+	if m.stage.replay.holdsLab() { // the checks would tell the end too early
+		return nil
+	}
+	lines := m.step.openLines(s)
+	if len(lines) > 0 && m.step.isInProgress() && !m.step.ex.Challenge {
+		lines = append(m.stalledLines(s, h-len(lines)-2), lines...)
+	}
+	return lines
+}
+
+// stalledLines says in at most h lines why a failed master isn't replaced.
+func (m *Model) stalledLines(s transcript.Style, h int) []string {
+	if h < 2 || !m.stage.isStalled() {
+		return nil
+	}
+	return truncateLines(lanes.ExplainNoFailover(m.seen.view, s.Theme, s.Lang, s.Width), h)
+}
+
+// maxGraphHeight leaves the rest of a large screen to the transcript.
+const maxGraphHeight = 10
+
+// playgroundLines returns what the latest fault does to the program. A reply that came later needs the room.
+func (m *Model) playgroundLines(s transcript.Style, h int) []string {
+	if m.step.state().entries.reply != 0 {
+		return nil
+	}
+	const commandRows = 2
+	why := m.stalledLines(s, h-commandRows)
+	return append(m.program.writesGraph(s.Width, min(maxGraphHeight, h-commandRows-len(why))), why...)
+}
+
+func (m *stepModel) openLines(s transcript.Style) []string {
+	switch {
+	case m.phase == phaseStartFailed:
+		return m.startErrorLines(s.Width)
+	case !m.run.isUp() || m.isPassed():
+		return nil
+	case m.phase == phasePredicting:
+		return m.questionLines(s)
+	case m.isUnsolvable():
+		text := format(i18n.CheckCannotPass, m.expand(m.trouble.Lost))
+		return transcript.Message{Tone: transcript.Warning, Text: text}.Lines(s)
+	}
+	return slices.Concat(m.openCheckLines(s), m.taskLines(s))
+}
+
+// taskLines returns what to type, unless the prompt shows it.
+func (m *stepModel) taskLines(s transcript.Style) []string {
+	offered := m.offered()
+	switch {
+	case m.run.busy() || m.console.Busy() || len(offered) > 0 && m.console.Empty():
+		return nil
+	case len(offered) > 0:
+		return transcript.Offer{Label: i18n.NextLineLabel, Commands: offered}.Lines(s)
+	}
+	const maxListed = 3 // so that the replies stay on the screen
+	open := m.visibleLines()
+	return transcript.Offer{Label: i18n.TypeLabel, Commands: open[:min(len(open), maxListed)]}.Lines(s)
+}
+
+// maxObservedLines is how many lines to show of what a check saw, which may be a long value.
+const maxObservedLines = 3
+
+// openCheckLines returns the check that has failed, or that the lab waits for.
+func (m *stepModel) openCheckLines(s transcript.Style) []string {
+	results, checks := m.results(), m.current().Checks
+	i := slices.IndexFunc(results, func(r assertions.Record) bool { return !r.OK })
+	head, seen := transcript.Message{Tone: transcript.Bad, Mark: "✗ "}, m.state().checkProgress
+	if i >= 0 {
+		seen = results[i].Seen.In(s.Lang)
+	} else {
+		i, head = len(results), transcript.Message{Mark: "… "}
+	}
+	if i >= len(checks) || i == len(results) && seen == "" { // most checks hold at once
+		return nil
+	}
+	head.Text = format(i18n.WaitingFor, m.expand(checks[i].Name))
+	lines := head.Lines(s)
+	addDetail := func(label kit.Text, text string) {
+		if text != "" {
+			wrapped := widget.WrapStyled(s.Theme.Faint, label.In(s.Lang)+oneLine(text), s.Width-4)
+			lines = append(lines, widget.Indent("  ", truncateLines(wrapped, maxObservedLines))...)
+		}
+	}
+	if i < len(results) {
+		addDetail(i18n.ExpectedLabel, m.expand(checks[i].Await).In(s.Lang))
+	}
+	addDetail(i18n.GotLabel, seen)
+	if note := m.overloadNote(); note != "" {
+		lines = append(lines, widget.WrapStyled(s.Theme.Warn, note, s.Width)...)
+	}
+	return lines
+}
+
+// overloadNote says that a failed check may be due to overload; "" if it isn't. While lines are open, the likelier
+// reason is that the step isn't done yet, so only a delay that can cause a failover is worth the note.
+func (m *stepModel) overloadNote() string {
+	isUndone := m.hasTask() && len(m.dueLines().open()) > 0
+	for _, r := range m.results() {
+		mayBeReason := r.Overload.MayCauseFailover() || r.Overload.MayExplainFailure() && !isUndone
+		if !r.OK && mayBeReason {
+			return fmt.Sprintf(i18n.MachineWasLate.In(m.common.Lang), r.Overload.Delay.Round(10*time.Millisecond))
+		}
+	}
+	return ""
+}
+
+// truncateLines returns the first n lines and marks the last one if there were more.
+func truncateLines(lines []string, n int) []string {
+	if len(lines) <= n {
+		return lines
+	}
+	return append(lines[:n-1:n-1], lines[n-1]+" …")
+}
+
+func (m *stepModel) startErrorLines(w int) []string {
+	t, lang := m.common.Theme, m.common.Lang
+	advice, reason := i18n.StartFailedHint, say.In(lang, m.err)
+	if m.run.own.start.From.Exists() {
+		advice, reason = i18n.NodesCannotStart, kit.FailureText(m.err).In(lang)
+	}
+	return append(widget.WrapLines(reason, w), widget.WrapStyled(t.Bold, advice.In(lang), w)...)
+}

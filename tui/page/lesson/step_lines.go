@@ -1,0 +1,164 @@
+package lesson
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"redislab/exercises/kit"
+	"redislab/lab"
+	"redislab/node/resp"
+)
+
+// stepLine is a line that a step or a repair asks for.
+type stepLine struct {
+	kit.Cmd
+	isDone   bool
+	doneAs   kit.Cmd // the roles in a line may change afterwards
+	wasEarly bool    // it was sent before its turn
+	wasDue   bool    // its nodes were seen in another state than the one that it leads to
+}
+
+// stepLines are such lines in their order. Those that are done come first.
+type stepLines []stepLine
+
+// withCommands returns the lines with new texts.
+func (lines stepLines) withCommands(cmds []kit.Cmd) stepLines {
+	updated := make(stepLines, len(cmds))
+	copy(updated, lines)
+	for i, c := range cmds {
+		updated[i].wasDue = updated[i].wasDue && updated[i].Cmd == c
+		updated[i].Cmd = c
+	}
+	return updated
+}
+
+func (lines stepLines) commands() (cmds []kit.Cmd) {
+	for _, l := range lines {
+		cmds = append(cmds, l.Cmd)
+	}
+	return cmds
+}
+
+// open returns the lines that are left.
+func (lines stepLines) open() stepLines { return lines[lines.doneCount():] }
+
+func (lines stepLines) doneCount() (n int) {
+	for n < len(lines) && lines[n].isDone {
+		n++
+	}
+	return n
+}
+
+// finishNext marks the first open line as done.
+func (lines stepLines) finishNext() {
+	next := &lines.open()[0]
+	next.isDone, next.doneAs = true, next.Cmd
+}
+
+// reopenFrom marks the line with an index, and all after it, as open.
+func (lines stepLines) reopenFrom(index int) {
+	for i := index; i < len(lines); i++ {
+		lines[i] = stepLine{Cmd: lines[i].Cmd}
+	}
+}
+
+// nextGroup returns the open lines that one key sends. Once a line has started a timeout, the rest of the step races
+// it. A wait is measured from the line before it.
+func (lines stepLines) nextGroup(hasAutoFailover bool) stepLines {
+	open := lines.open()
+	if len(open) < 2 {
+		return open
+	}
+	startsTimeout := func(l stepLine) bool {
+		spec := labSpecOf(l.Cmd)
+		if spec.EndsNode {
+			return hasAutoFailover
+		}
+		return spec.Undo != "" || spec.Name == "wait"
+	}
+	if labSpecOf(open[1].Cmd).Name == "wait" || slices.ContainsFunc(lines[:lines.doneCount()+1], startsTimeout) {
+		return open
+	}
+	return open[:1]
+}
+
+// labSpecOf returns the lab's command in a line, or the zero value.
+func labSpecOf(c kit.Cmd) (spec lab.CommandSpec) {
+	if c.Node == kit.LabNode {
+		spec, _ = lab.LookupCommand(c.Line)
+	}
+	return spec
+}
+
+// followNodes finishes the next lines if their nodes have got into the state that they lead to. So it doesn't matter
+// how or from where the learner kills or starts a node.
+func (lines stepLines) followNodes(l *lab.Lab) {
+	for i := lines.doneCount(); i < len(lines); i++ {
+		switch {
+		case !isInEffect(l, lines[i].Cmd):
+			lines[i].wasDue = true
+		case lines[i].wasDue && i == lines.doneCount():
+			lines.finishNext()
+		}
+	}
+}
+
+// isInEffect reports whether a line changes the state of nodes, and all of them are in that state.
+func isInEffect(l *lab.Lab, c kit.Cmd) bool {
+	if c.Node != kit.LabNode {
+		return false
+	}
+	spec, names := lab.LookupCommand(l.Shell().Equivalent(c.Line))
+	var states []lab.NodeState
+	switch spec.Name {
+	case "kill", "stop":
+		states = []lab.NodeState{lab.StateKilled, lab.StateStopped}
+	case "restart", "resume":
+		states = []lab.NodeState{lab.StateUp}
+	case "pause":
+		states = []lab.NodeState{lab.StatePaused}
+	}
+	lacksState := func(name string) bool {
+		n := l.Node(name)
+		return n == nil || !slices.Contains(states, n.State())
+	}
+	return len(names) > 0 && !slices.ContainsFunc(names, lacksState)
+}
+
+// isSameCommand reports whether two lines do the same, as far as their words tell. Both are as the console resolves
+// them.
+func isSameCommand(a, b kit.Cmd) bool {
+	return a.Node == b.Node && slices.Equal(wordsOf(a), wordsOf(b))
+}
+
+// wordsOf returns a line's words without what people may spell as they like.
+func wordsOf(c kit.Cmd) []string {
+	line := strings.ToLower(c.Line)
+	words, ok := resp.SplitArgs(line)
+	if !ok || c.Node == kit.LabNode {
+		words = strings.Fields(strings.NewReplacer(`"`, "", "'", "").Replace(line))
+	}
+	if len(words) < 3 {
+		return words
+	}
+	switch words[0] {
+	case "slaveof":
+		words[0] = "replicaof"
+	case "cut":
+		slices.Sort(words[1:3])
+	case "reshard":
+		if pace := slices.Index(words, "over"); pace >= 0 {
+			words = words[:pace]
+		}
+	}
+	return words
+}
+
+// clusterToolPattern matches what a line asks of redis-cli --cluster. The rest has too many spellings to compare.
+var clusterToolPattern = regexp.MustCompile(`--cluster +[\w-]+`)
+
+func usesSameClusterTool(a, b string) bool {
+	tool := clusterToolPattern.FindString(a)
+	return tool != "" && tool == clusterToolPattern.FindString(b)
+}
