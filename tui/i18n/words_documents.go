@@ -4,7 +4,7 @@ package i18n
 var (
 	MenuDocuments  = text("Walk through a document", "按讲义逐节学习")
 	AboutDocuments = text(
-		"Follow one of five guides to Redis from its first section to its last. In the first three, you type the real "+
+		"Follow one of five guides to Redis from its first section to its last. In the first three, you send the real "+
 			"commands, and keep what you build.",
 		"五份 Redis 讲义，任选一份，从第一节学到最后一节。前三份要亲手输入真实的命令，搭好的节点会保留。")
 	MenuBesides = text("Also", "其他")

@@ -2,21 +2,24 @@ package i18n
 
 // A lesson's transcript.
 var (
-	YouSaid             = text("You said: %s", "你的预测：%s")
-	PredictionRight     = text("Correct. %s", "预测正确。%s")
-	PredictionMissed    = text("Not quite. The answer: %s", "预测有误。正确答案：%s")
-	NextLineLabel       = text("Next: ", "下一条：")
-	TypeLabel           = text("Type: ", "请输入：")
-	TryLabel            = text("Try: ", "可以试试：")
-	ReplyFolded         = text("… %d of %d lines; ctrl+o shows all", "… 显示 %d 行，共 %d 行；按 ctrl+o 查看全部")
-	ReplyShortened      = text("… shortened; ctrl+o shows all", "… 已缩短；按 ctrl+o 查看全部")
-	LinesNotKept        = text("(too long; lines left out: %d)", "（内容过长，已省略 %d 行）")
-	AllChecksPassed     = text("✓ All checks passed", "✓ 检查全部通过")
-	ChecksHolding       = text("checks %d/%d", "检查 %d/%d")
+	YouSaid          = text("You said: %s", "你的预测：%s")
+	PredictionRight  = text("Correct. %s", "预测正确。%s")
+	PredictionMissed = text("Not quite. The answer: %s", "预测有误。正确答案：%s")
+	NextLineLabel    = text("Next: ", "下一条：")
+	TypeLabel        = text("Type: ", "请输入：")
+	TryLabel         = text("Try: ", "可以试试：")
+	ReplyFolded      = text("… %d of %d lines; ctrl+o shows all", "… 显示 %d 行，共 %d 行；按 ctrl+o 查看全部")
+	ReplyShortened   = text("… shortened; ctrl+o shows all", "… 已缩短；按 ctrl+o 查看全部")
+	LinesNotKept     = text("(too long; lines left out: %d)", "（内容过长，已省略 %d 行）")
+	AllChecksPassed  = text("✓ All checks passed", "✓ 检查全部通过")
+	ChecksHolding    = text("checks %d/%d", "检查 %d/%d")
+	DemoDone         = text("Demo done. /T saves it as a Go test, and enter leads to the lessons.",
+		"演示完成。用 /T 存为 Go 测试，按 enter 开始学习课程。")
 	LessonDone          = text("Lesson complete.", "本课完成。")
 	LessonDoneWithScore = text("Lesson complete. Right predictions: %d of %d.", "本课完成。预测正确：%d/%d。")
 	MachineWasLate      = text("This machine was up to %s late, which may be the reason. Stop other work, and restart the step.",
 		"这台机器最多延迟了 %s，这可能就是原因。请停止其他任务，然后重新开始这一步。")
+	SentElsewhere    = text("(%s has got a %s from another client)", "（%s 收到了另一个客户端发来的 %s）")
 	LetterNeedsSlash = text("Letters go to the prompt. Did you mean /%s (%s)?", "字母会输入到提示符。你是想用 /%s（%s）吗？")
 	ConsoleLeftCLI   = text("(redis-cli has ended)", "（redis-cli 已退出）")
 	StartFailedHint  = text("Press enter to try again, or type q to go back.", "按 enter 重试，或输入 q 返回。")
@@ -94,8 +97,14 @@ var (
 var (
 	RecapPlayground = text("try it in the playground", "去试验场试试")
 	RecapNext       = text("next: %s", "下一站：%s")
-	DemoDone        = text("Demo done. /T saves it as a Go test, and enter leads to the lessons.",
-		"演示完成。用 /T 存为 Go 测试，按 enter 开始学习课程。")
+)
+
+// What the list of lessons says about the modes.
+var (
 	WatchModeHint = text("Watch mode: enter sends each command. Press m to type them yourself.",
 		"观看模式：按 enter 发送每条命令。按 m 改为自己动手。")
+	GoalModeHint = text("Goal mode: you work out the commands yourself. Press m to have them offered.",
+		"只给目标模式：命令由你自己想。按 m 改为直接给出命令。")
+	DoModeHint = text("Do mode: you type the commands, and the lab checks. Press m for goals only.",
+		"动手模式：你来输入命令，实验环境负责检查。按 m 改为只给目标。")
 )

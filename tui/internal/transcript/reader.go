@@ -33,6 +33,9 @@ func (l *Log) Present(from ID) {
 	if !r.hasScrolled {
 		r.moveTo(r.unread, false)
 	}
+	if _, isCommand := l.Entry(from).(Command); isCommand {
+		r.unread.entry++
+	}
 }
 
 // KeepInView gives up blank lines if an entry of this page then stays in the window.

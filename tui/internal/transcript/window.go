@@ -87,6 +87,10 @@ func (l *Log) visibleRows(f Frame) (rows []row, next place) {
 	case r.hasSeenEnd:
 		return l.withoutCutCheck(last), theEnd
 	}
+	_, isCommand := l.Entry(rows[0].entry).(Command)
+	if isCommand && !r.hasScrolled && fitTightly(rows[1:], f.Height) && len(rows) <= 2*f.Height {
+		return rows[1:], theEnd // the reader has just sent that line
+	}
 	n := f.Height
 	if l.staysWhole(rows[n].entry) && rows[n].entry != rows[0].entry {
 		n -= rows[n].line

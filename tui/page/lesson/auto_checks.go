@@ -4,6 +4,8 @@ import (
 	"context"
 	"time"
 
+	"redislab/exercises/kit"
+
 	tea "github.com/charmbracelet/bubbletea"
 )
 
@@ -31,7 +33,9 @@ type (
 	peekDueMsg  struct{ round int }
 	peekDoneMsg struct {
 		round, holding int
-		sentCount      int // of the step's lines, when the peek began
+		sentCount      int // when the peek began
+		line           kit.Cmd
+		calls          callCounts // of that line
 		took           time.Duration
 	}
 )
@@ -54,12 +58,16 @@ func (m *stepModel) handlePeekDue(msg peekDueMsg) tea.Cmd {
 		return nil
 	case m.run.busy() || m.console.Busy() || !m.trouble.None():
 		return m.schedulePeek()
+	case m.common.IsGuest && m.state().offer.sentCount == 0 && m.unmet() == nil: // a guest has no other client
+		return m.schedulePeek()
 	}
-	s, sentCount := m.run.session.(peeker), m.state().offer.sentCount
+	s, sentCount, line := m.run.session, m.state().offer.sentCount, m.watchedLine()
 	cmd := m.startRound(func(ctx context.Context, round int) tea.Msg {
 		began := time.Now()
-		holding := s.Peek(ctx)
-		return peekDoneMsg{round, holding, sentCount, time.Since(began)}
+		before := countCalls(ctx, s, line)
+		holding := s.(peeker).Peek(ctx)
+		calls := callCounts{before, countCalls(ctx, s, line)}
+		return peekDoneMsg{round, holding, sentCount, line, calls, time.Since(began)}
 	})
 	m.checks.isPeek = true
 	return cmd
@@ -88,10 +96,10 @@ func (m *stepModel) handlePeekDone(msg peekDoneMsg) tea.Cmd {
 		return m.begin()
 	}
 	offer, allHold := &m.state().offer, msg.holding == len(m.current().Checks)
-	if !allHold {
-		offer.failedAt = msg.sentCount
-	}
 	isCurrent := msg.sentCount == offer.sentCount && !m.console.Busy() && m.phase == phaseLearnersTurn
+	if isCurrent {
+		m.noteCalls(msg.line, msg.calls)
+	}
 	isDone := allHold && isCurrent && m.hasTakenOtherRoute()
 	if !isDone && !m.checks.userRequested {
 		return m.schedulePeek()

@@ -1,6 +1,13 @@
 package lesson
 
-import "redislab/tui/internal/assertions"
+import (
+	"strings"
+
+	"github.com/charmbracelet/x/ansi"
+
+	"redislab/exercises/kit"
+	"redislab/tui/internal/assertions"
+)
 
 // StageHeight returns how many lines below the header belong to the picture.
 func (m *Model) StageHeight() int { return m.layout().stage.h }
@@ -18,5 +25,43 @@ func (m *Model) Passed() []assertions.Record {
 	return m.step.results()
 }
 
-// AwaitsLearner reports whether it is the learner's turn.
-func (m *Model) AwaitsLearner() bool { return m.step.phase == phaseLearnersTurn }
+// WaitsForLine reports whether nothing has to be read or watched before the next line.
+func (m *Model) WaitsForLine() bool {
+	action := m.enterAction(m.window())
+	return action == enterAcceptsOffer || action == enterChecks
+}
+
+// OpenLines returns the lines that the page asks for.
+func (m *Model) OpenLines() []kit.Cmd { return m.step.visibleLines() }
+
+// UnsentLines returns how many lines of the step didn't go through the page, for a learner who sends no others.
+func (m *Model) UnsentLines() int {
+	offer := m.step.state().offer
+	return len(offer.lines) - offer.sentCount
+}
+
+// FailingMaster returns the master that is being replaced, or "".
+func (m *Model) FailingMaster() string {
+	if !m.stage.electionInProgress() {
+		return ""
+	}
+	e, _ := m.stage.shownElection()
+	return e.OldMaster
+}
+
+// TranscriptIn returns the part of a screen that has the transcript.
+func (m *Model) TranscriptIn(screen string) (text string) {
+	for _, line := range strings.Split(screen, "\n")[2+m.StageHeight():] {
+		text += ansi.Truncate(line, m.layout().talk.w, "") + "\n"
+	}
+	return text
+}
+
+// LastReply returns the first line of the reply that the step's outcome follows, or "".
+func (m *Model) LastReply() string {
+	command := m.step.state().entries.reply
+	if command == 0 {
+		return ""
+	}
+	return append(m.log.Entry(command+1).Lines(m.transcriptStyle()), "")[0]
+}

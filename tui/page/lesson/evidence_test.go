@@ -23,8 +23,8 @@ import (
 	"redislab/tui/session"
 )
 
-// Every lesson opens at its first line, and keeps its evidence on the screen when a step has passed: at both sizes, in both languages.
-func TestLessonsKeepTheirEvidence(t *testing.T) {
+// Every lesson opens at its first line, and its picture shows the faults: at both sizes, in both languages.
+func TestLessonsKeepTheirPicture(t *testing.T) {
 	quick := []string{"sentinel/wait", "replication/read-only", "clusterwork/old-data"}
 	lessons := append(testset.Sample(8, exercises.All()), play.Demo())
 	for _, ex := range append(exercises.All(), play.Demo()) {
@@ -39,7 +39,7 @@ func TestLessonsKeepTheirEvidence(t *testing.T) {
 				r.onEachScreen(r.wantFirstLine, r.wantSamePlaces, r.wantSignsInLegend)
 				for i := range ex.Steps {
 					r.takeStep(i)
-					r.onEachScreen(r.wantFaults, r.wantLastReply, r.wantProofs, r.wantSamePlaces, r.wantSignsInLegend)
+					r.onEachScreen(r.wantFaults, r.wantSamePlaces, r.wantSignsInLegend)
 				}
 			})
 		})
@@ -54,17 +54,16 @@ func TestPictureDoesNotAnswerTheQuestion(t *testing.T) {
 		if screen := r.press("enter").m.View(); !strings.Contains(screen, "Which role does it report?") || strings.Contains(screen, "MASTER") {
 			t.Errorf("want the question about the role, and no role in the picture:\n%s", screen)
 		}
-		r.press("enter").wantText("MASTER")
+		r.press("1").wantText("MASTER")
 	})
 }
 
 // lessonReader takes a real lesson on the real page, in simulated time.
 type lessonReader struct {
 	*driver
-	ex        kit.Exercise
-	session   *session.Session
-	lastTyped kit.Typed         // in the current step
-	places    map[string]string // by size and language: where the frames and the lasting keys are
+	ex      kit.Exercise
+	session *session.Session
+	places  map[string]string // by size and language: where the title and the lasting keys are
 }
 
 func startLessonReader(t *testing.T, ex kit.Exercise) *lessonReader {
@@ -83,11 +82,6 @@ func startLessonReaderOn(t testing.TB, ex kit.Exercise, mode kit.Mode, b lab.Bac
 	c.Mode, c.WrapWaitingCmd = mode, func(tea.Cmd) tea.Cmd { return nil }
 	r := &lessonReader{driver: &driver{t: t, common: c, rec: &recorder{}}, ex: ex, places: map[string]string{}}
 	r.session = session.NewRegistry().Open(ex, b, mode, kit.En)
-	r.session.Observe(func(p kit.Progress) {
-		if x := p.Typed; x != nil && x.Reply != "" && (x.Cmd.Node != kit.LabNode || lab.IsProgramLine(x.Cmd.Line)) {
-			r.lastTyped = *x
-		}
-	})
 	r.m = lesson.New(c, ex, 0, func(kit.Exercise) (lesson.Session, error) { return r.session, nil }, r.rec)
 	t.Cleanup(func() {
 		r.m.CancelBackgroundWork()
@@ -102,18 +96,18 @@ func startLessonReaderOn(t testing.TB, ex kit.Exercise, mode kit.Mode, b lab.Bac
 // takeStep presses enter until the step with this index has passed, and lets the lab solve it.
 func (r *lessonReader) takeStep(index int) {
 	const maxKeys = 20
-	r.lastTyped = kit.Typed{}
 	r.resize(page.MinWidth, page.MinHeight, kit.En)
 	for range maxKeys {
 		r.m.SkipReplay()
 		switch screen := r.m.View(); {
 		case r.m.Passed() != nil && r.session.At() == index:
 			return
-		case strings.Contains(screen, "[enter] check"):
-			r.press("s", "s")
-			if r.m.Passed() == nil { // there was nothing to solve
-				r.press("enter")
-			}
+		case strings.Contains(screen, "[enter] check") && r.session.Step().Solvable():
+			r.press("/", "s", "s")
+		case strings.Contains(screen, "[1-"):
+			r.press("1")
+		case r.m.EnterReadsOn():
+			r.readOn()
 		default:
 			r.press("enter")
 		}
@@ -170,18 +164,18 @@ func (r *lessonReader) wantFirstLine(screen []string) error {
 	return nil
 }
 
-// wantSamePlaces compares the rows of the frames, and the keys at the end of the footer, with those of the lesson's first screen.
+// wantSamePlaces compares the row of the title, and the keys at the end of the footer, with those of the lesson's first screen.
 func (r *lessonReader) wantSamePlaces(screen []string) error {
 	var rows []int
 	for y, line := range screen {
-		if y > r.m.StageHeight() && strings.ContainsAny(line, "┏┌┗└") {
+		if y > r.m.StageHeight() && strings.HasPrefix(line, " ── ") {
 			rows = append(rows, y)
 		}
 	}
 	footer := []rune(screen[len(screen)-1])
-	got, size := fmt.Sprint(rows, string(footer[len(footer)-18:])), fmt.Sprint(r.common.Width, r.common.Lang)
+	got, size := fmt.Sprint(rows, string(footer[len(footer)-15:])), fmt.Sprint(r.common.Width, r.common.Lang)
 	if want, ok := r.places[size]; ok && got != want {
-		return fmt.Errorf("frames and keys are at %s, want %s", got, want)
+		return fmt.Errorf("the title and the keys are at %s, want %s", got, want)
 	}
 	r.places[size] = got
 	return nil
@@ -198,43 +192,6 @@ func (r *lessonReader) wantFaults(screen []string) error {
 	hasIslands := strings.Contains(picture, "┐ ╳ ┌")
 	if len(l.Faults()) > 0 && !hasIslands && !strings.Contains(picture, "⚠ "+i18n.TopoFaults.In(r.common.Lang)) {
 		return fmt.Errorf("the picture has none of the faults %v", l.Faults())
-	}
-	return nil
-}
-
-// wantLastReply looks for the reply's first line or, since the console shows the end of a long reply, for its last one.
-func (r *lessonReader) wantLastReply(screen []string) error {
-	lines := strings.Split(strings.TrimSpace(strings.TrimPrefix(r.lastTyped.Reply, "(error) ")), "\n")
-	lines = slices.DeleteFunc(lines, func(l string) bool { return strings.HasPrefix(l, "# ") })
-	for i := range lines { // without the time of a log line
-		lines[i] = regexp.MustCompile(`^\d+:[A-Z] .*?\.\d{3} . `).ReplaceAllString(lines[i], "")
-	}
-	place := screen[len(screen)-3 : len(screen)-2] // the edge of the pane
-	if r.common.Width > page.MinWidth {
-		place = screen[0 : len(screen)-2]
-	}
-	if text := compact(place...); len(lines) > 0 && !strings.Contains(text, beginning(lines[0])) && !strings.Contains(text, beginning(lines[len(lines)-1])) {
-		return fmt.Errorf("the reply to %q is not on the screen", r.lastTyped.Cmd.Line)
-	}
-	return nil
-}
-
-// wantProofs looks for the decisive call of a check: the last one that has a call, or the first one in the checks' own pane.
-func (r *lessonReader) wantProofs(screen []string) error {
-	results := slices.Clone(r.m.Passed())
-	if r.common.Width == page.MinWidth {
-		slices.Reverse(results)
-	}
-	for _, result := range results {
-		proofs := result.Proofs(r.common.Lang)
-		if proofs[0].Call == "" {
-			continue
-		}
-		p := proofs[0]
-		if !strings.Contains(compact(screen...), compact(p.Node)+beginning(p.Call)) {
-			return fmt.Errorf("the call %v is not on the screen", p)
-		}
-		break
 	}
 	return nil
 }

@@ -2,16 +2,25 @@ package lesson_test
 
 import (
 	"fmt"
+	"io"
 	"math"
 	"runtime"
 	"strings"
 	"testing"
 	"time"
 
+	tea "github.com/charmbracelet/bubbletea"
+	"github.com/charmbracelet/lipgloss"
+	"github.com/muesli/termenv"
+
 	"redislab/exercises/documents"
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/tui/page"
+	"redislab/tui/page/lesson"
+	"redislab/tui/page/lesson/fake"
+	"redislab/tui/widget"
 )
 
 // learnerData is what a learner stores beside the steps.
@@ -45,8 +54,6 @@ func compareFrames(
 	t testing.TB, ex kit.Exercise, backend func() lab.Backend, data learnerData, cost frameCost,
 ) float64 {
 	empty, full := startLessonReaderOn(t, ex, kit.Do, backend()), startLessonReaderOn(t, ex, kit.Do, backend())
-	empty.session.Pace(nil)
-	full.session.Pace(nil)
 	worst, isStored := 0.0, false
 	for i := range ex.Steps {
 		empty.takeStep(i)
@@ -111,6 +118,78 @@ func BenchmarkFrameWithData(b *testing.B) {
 				worst = max(worst, compareFrames(b, ex, realTime, data, frameCost{timeTakenBy, 30}))
 			}
 			b.ReportMetric(worst, "full/empty")
+		})
+	}
+}
+
+// afterLongUse returns two pages of a lesson: a new one, and one on which a node has given a reply many times.
+func afterLongUse(t testing.TB, reply string, times int) (first, later *lesson.Model) {
+	open := func() *driver {
+		c := page.NewCommon(widget.NewTheme(colourRenderer(), true, false), kit.En)
+		c.SetSize(120, 40)
+		c.WrapWaitingCmd = func(tea.Cmd) tea.Cmd { return nil }
+		d := &driver{t: t, common: c, s: fake.New(exercise()), rec: &recorder{}}
+		d.s.LabView, d.s.ProseByLang = sampleView(), map[kit.Lang]string{kit.En: proseEn}
+		d.s.Reply = func(string) string { return reply }
+		t.Cleanup(d.reopen(exercise()).m.CancelBackgroundWork)
+		return d
+	}
+	used := open()
+	for range times {
+		used.press("GET k", "enter")
+	}
+	used.wantText("GET k", "xxx")
+	return open().m, used.m
+}
+
+func colourRenderer() *lipgloss.Renderer {
+	r := lipgloss.NewRenderer(io.Discard)
+	r.SetColorProfile(termenv.ANSI256)
+	return r
+}
+
+type longUse struct {
+	name, reply string
+	times       int
+}
+
+func longUses() []longUse {
+	bulk := func(n int) string { return fmt.Sprintf("$%d\r\n%s\r\n", n, strings.Repeat("x", n)) }
+	return []longUse{
+		{"1MB-value", bulk(1 << 20), 1},
+		{"1MB-list", "*16384\r\n" + strings.Repeat(bulk(64), 16384), 1},
+		{"10000-lines", "*9\r\n" + strings.Repeat(bulk(40), 9), 1000},
+	}
+}
+
+func (u longUse) costRatio(t testing.TB, cost frameCost) float64 {
+	first, later := afterLongUse(t, u.reply, u.times)
+	runtime.GC()
+	before, after := math.Inf(1), math.Inf(1)
+	for range cost.rounds {
+		before, after = min(before, cost.of(first.View)), min(after, cost.of(later.View))
+	}
+	return after / before
+}
+
+func TestAFrameDoesNotGrowWithTheTranscript(t *testing.T) {
+	for _, u := range longUses() {
+		u.times = min(u.times, 200)
+		if ratio := u.costRatio(t, frameCost{bytesAllocatedBy, 3}); ratio > 2 {
+			t.Errorf("after %s, a frame allocates %.1f times as much, want at most twice", u.name, ratio)
+		}
+	}
+}
+
+// BenchmarkFrameAfterLongUse reports how much slower a frame is than on a new page.
+func BenchmarkFrameAfterLongUse(b *testing.B) {
+	for _, u := range longUses() {
+		b.Run(u.name, func(b *testing.B) {
+			worst := 0.0
+			for b.Loop() {
+				worst = max(worst, u.costRatio(b, frameCost{timeTakenBy, 100}))
+			}
+			b.ReportMetric(worst, "later/first")
 		})
 	}
 }

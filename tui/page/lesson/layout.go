@@ -24,7 +24,7 @@ const (
 	footerHeight = 2 // with the line above it: the prompt, or the status
 
 	minTalkWidth, minTalkHeight = 60, 8
-	minPanelHeight              = 10
+	minStackedHeight            = 40 // of a screen that has room for a panel above the transcript
 	figuresWidth                = 40 // of the panel that a playground shows unasked
 )
 
@@ -40,7 +40,7 @@ func (m *Model) layout() layout {
 		}
 	case w >= page.MinWidth+minTalkWidth:
 		l.panel, l.isBeside = rect{max(page.MinWidth, w/2), h}, true
-	case h >= minPanelHeight+minTalkHeight:
+	case m.common.Height >= minStackedHeight:
 		l.panel = rect{w, h - max(minTalkHeight, h/3)}
 	default:
 		l.panel = rect{w, h - 1}

@@ -112,6 +112,7 @@ func (m *stepModel) Update(msg tea.Msg) tea.Cmd {
 	case console.DoneMsg:
 		m.recordCommand(msg)
 		m.noteReply(msg)
+		m.skipStartupLog(msg)
 		m.countTypos(msg)
 		if msg.ChangesTopology() {
 			m.state().ranProgram = true

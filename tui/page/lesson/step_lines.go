@@ -13,10 +13,11 @@ import (
 // stepLine is a line that a step or a repair asks for.
 type stepLine struct {
 	kit.Cmd
-	isDone   bool
-	doneAs   kit.Cmd // the roles in a line may change afterwards
-	wasEarly bool    // it was sent before its turn
-	wasDue   bool    // its nodes were seen in another state than the one that it leads to
+	isDone     bool
+	doneAs     kit.Cmd // the roles in a line may change afterwards
+	isInferred bool    // it is done according to a counter: see own_client.go
+	wasEarly   bool    // it was sent before its turn
+	wasDue     bool    // its nodes were seen in another state than the one that it leads to
 }
 
 // stepLines are such lines in their order. Those that are done come first.
@@ -63,13 +64,8 @@ func (lines stepLines) reopenFrom(index int) {
 	}
 }
 
-// nextGroup returns the open lines that one key sends. Once a line has started a timeout, the rest of the step races
-// it. A wait is measured from the line before it.
+// nextGroup returns the open lines that one key sends. Once a line has started a timeout, the rest of the step races it.
 func (lines stepLines) nextGroup(hasAutoFailover bool) stepLines {
-	open := lines.open()
-	if len(open) < 2 {
-		return open
-	}
 	startsTimeout := func(l stepLine) bool {
 		spec := labSpecOf(l.Cmd)
 		if spec.EndsNode {
@@ -77,10 +73,27 @@ func (lines stepLines) nextGroup(hasAutoFailover bool) stepLines {
 		}
 		return spec.Undo != "" || spec.Name == "wait"
 	}
-	if labSpecOf(open[1].Cmd).Name == "wait" || slices.ContainsFunc(lines[:lines.doneCount()+1], startsTimeout) {
-		return open
+	from := lines.doneCount()
+	for end := from + 1; end < len(lines); end++ {
+		isRacing := slices.ContainsFunc(lines[:end], startsTimeout)
+		if !isRacing && !mustFollowAtOnce(lines[end-1].Cmd, lines[end].Cmd, hasAutoFailover) {
+			return lines[from:end]
+		}
 	}
-	return open[:1]
+	return lines[from:]
+}
+
+// mustFollowAtOnce reports whether the second line is meant for a state that the first leaves for a moment only.
+func mustFollowAtOnce(first, second kit.Cmd, hasAutoFailover bool) bool {
+	switch {
+	case labSpecOf(second).Name == "wait":
+		return true
+	case serverPattern.MatchString(first.Line): // a node that returns is soon given a new role
+		return hasAutoFailover && second.Node != kit.LabNode
+	case verbOf(first) == "replicaof": // a write during the sync, or there and back
+		return verbOf(second) == "set" || verbOf(second) == "replicaof" && second.Node == first.Node
+	}
+	return false
 }
 
 // labSpecOf returns the lab's command in a line, or the zero value.

@@ -53,7 +53,7 @@ func (m *stepModel) updateOffer() {
 	offer, before, unmet := &m.state().offer, m.unmet(), m.run.session.Trouble().Unmet
 	switch {
 	case unmet == nil && before != nil: // the repair may have undone the step's lines
-		offer.repair, offer.failedAt = repairOffer{}, offer.sentCount
+		offer.repair, offer.detourAt = repairOffer{}, 0
 		offer.lines.reopenFrom(0)
 		m.say(transcript.Good, i18n.Repaired)
 	case unmet == nil:

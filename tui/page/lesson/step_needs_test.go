@@ -22,21 +22,21 @@ func TestAStepWaitsForItsRepair(t *testing.T) {
 	inproc.Bubble(t, func(t *testing.T) {
 		r := startOnSmallScreen(t, documents.SingleID)
 		r.typeElsewhere(t, "restart node-1")
-		r.press("enter").wantText("All checks passed")
+		r.wantText("All checks passed")
 		r.typeElsewhere(t, "kill node-1")
-		r.press("enter").wantText("node-1 isn't running", "Repair that first", "$ redis-server node-1/redis.conf")
-		r.press("c", "right", "enter")
+		r.press("enter").wantText("node-1 isn't running", "Send the repair", "redis-server node-1/redis.conf")
+		r.press("enter")
 		r.typeElsewhere(t)
-		r.wantText("Your turn", "set name king")
+		r.wantText("Type: ", "set name king")
 		r.typeElsewhere(t, "redis-cli -p node-1 set any key")
-		r.press("enter").wantText("Checks 1/1 ✓")
+		r.wantText("All checks passed")
 	})
 }
 
 func TestVimNamesTheKeysThatEdit(t *testing.T) {
 	inproc.Bubble(t, func(t *testing.T) {
 		r := startOnSmallScreen(t, documents.SingleID)
-		r.press(strings.Split("cvim redis.conf", "")...).press("enter").wantText("then o to open the node, and e")
+		r.press(strings.Split("vim redis.conf", "")...).press("enter").wantText("press /o to open the node, and then e")
 	})
 }
 

@@ -7,6 +7,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises/kit"
+	"redislab/lab"
 	"redislab/tui/console"
 )
 
@@ -20,8 +21,9 @@ type stepOffer struct {
 	tried  []kit.Cmd // the optional lines that were sent
 
 	isAccepted bool // the learner has sent a line with enter alone
-	sentCount  int  // of the step's lines that went through the page
-	failedAt   int  // sentCount at the latest peek at which a check didn't hold
+	sentCount  int  // of all lines that went through the page
+	detourAt   int  // how many lines were done when the learner last acted in another way
+	calls      callWatch
 }
 
 // hasTask reports whether the step waits for lines from the learner.
@@ -177,13 +179,17 @@ func (m *stepModel) noteSent(sent kit.Cmd) {
 		offer.tried = append(offer.tried, optional[i])
 	}
 	m.noteCommand(sent)
+	offer.sentCount++
+	offer.calls.last = noCount
 	open := m.dueLines().open()
 	i := slices.IndexFunc(open.commands(), isSent)
 	switch {
-	case m.isPassed() || i < 0:
+	case m.isPassed():
+	case i < 0 && !lab.OnlyReads(wordsOf(sent)):
+		offer.detourAt = offer.lines.doneCount()
+	case i < 0:
 	case i == 0:
 		open.finishNext()
-		offer.sentCount++
 		m.log.SkipUnread()
 	default:
 		open[i].wasEarly = true
@@ -209,11 +215,11 @@ func (m *stepModel) noteReply(msg console.DoneMsg) {
 	}
 }
 
-// reopenChangedLines offers lines again whose roles have changed since they were sent.
-func (m *stepModel) reopenChangedLines() {
-	lines := m.state().offer.lines
-	i := slices.IndexFunc(lines, func(l stepLine) bool { return l.isDone && l.doneAs != l.Cmd })
-	if i >= 0 && len(m.current().Roles) > 0 {
+// reopenDoubtfulLines offers lines again that may not have been sent, or whose roles have changed since.
+func (m *stepModel) reopenDoubtfulLines() {
+	lines, hasRoles := m.state().offer.lines, len(m.current().Roles) > 0
+	i := slices.IndexFunc(lines, func(l stepLine) bool { return l.isInferred || l.isDone && hasRoles && l.doneAs != l.Cmd })
+	if i >= 0 {
 		lines.reopenFrom(i)
 	}
 }
@@ -236,10 +242,10 @@ func (m *stepModel) advance() tea.Cmd {
 	return cmd
 }
 
-// hasTakenOtherRoute reports whether the open lines are needless, given that all checks hold. They are not if the
-// checks have held ever since the learner's latest line: the rest may then be what the step wants to show.
+// hasTakenOtherRoute reports whether the open lines are needless, given that all checks hold. They are not for a
+// learner who is halfway through them: the rest may be what the step wants to show.
 func (m *stepModel) hasTakenOtherRoute() bool {
 	offer := m.state().offer
 	isAllSent := !slices.ContainsFunc(offer.lines.open(), func(l stepLine) bool { return !l.wasEarly })
-	return !m.onlyLooks() && (isAllSent || offer.failedAt == offer.sentCount || m.solutionHidden())
+	return !m.onlyLooks() && (isAllSent || offer.detourAt == offer.lines.doneCount() || m.solutionHidden())
 }

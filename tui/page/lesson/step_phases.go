@@ -201,7 +201,7 @@ func (m *stepModel) evaluateStep(msg operationDoneMsg, asked bool) tea.Cmd {
 	}
 	if msg.err != nil || !kit.AllOK(msg.results) {
 		m.phase = phaseFailed
-		m.reopenChangedLines()
+		m.reopenDoubtfulLines()
 		if asked {
 			st.effort.failedTries++
 		}

@@ -8,6 +8,7 @@ import (
 
 	"redislab/exercises/documents"
 	"redislab/exercises/kit"
+	"redislab/tui/console"
 	"redislab/tui/container"
 	"redislab/tui/i18n"
 	"redislab/tui/internal/transcript"
@@ -57,7 +58,9 @@ func (m *stepModel) titleOf(index int) kit.Text {
 // writeHeading begins a step's page. The heading itself is only for scrolling: the line above the transcript has it.
 func (m *stepModel) writeHeading(index int) {
 	heading := transcript.Message{Tone: transcript.Title, Mark: "── ", Text: m.titleOf(index)}
-	m.log.Add(transcript.Gap{})
+	if m.log.Entry(m.log.Next()-1) != nil {
+		m.log.Add(transcript.Gap{})
+	}
 	m.steps[index].entries.heading = m.log.Add(heading)
 	m.log.NewPage()
 	m.log.KeepInView(m.log.Next())
@@ -168,6 +171,18 @@ func (m *stepModel) noteCommand(c kit.Cmd) {
 	entries.firstCommand = cmp.Or(entries.firstCommand, m.log.Next())
 	if entries.reply == 0 && labSpecOf(c).Name == "" {
 		entries.reply = m.log.Next()
+	}
+}
+
+// serverPattern matches a line that starts servers.
+var serverPattern = regexp.MustCompile(`redis-(server|sentinel) +[^-]`)
+
+// skipStartupLog lets the outcome push a server's log off the screen if the server runs, which the picture shows.
+func (m *stepModel) skipStartupLog(msg console.DoneMsg) {
+	entries := &m.state().entries
+	first, _ := m.log.Entry(entries.reply).(transcript.Command)
+	if msg.ProgramSucceeded() && first.Line == msg.Line() && serverPattern.MatchString(first.Line) {
+		entries.reply = 0
 	}
 }
 

@@ -48,89 +48,92 @@ func (r textOnlySession) Expand(text string) string {
 	})
 }
 
-// Enter leads through every line of a step's text, question, commands and answer. A question is then on the screen with all its choices.
-func TestEveryStepIsVisible(t *testing.T) {
-	for _, lang := range kit.Langs() {
-		c := page.NewCommon(golden.PlainTheme(), lang)
-		c.Mode = kit.Do
-		for _, ex := range exercises.All() {
-			prose, err := ex.Page(lang)
-			if err != nil {
-				t.Fatal(err)
-			}
-			m := New(c, ex, 0, nil, nil)
-			for i, step := range ex.Steps {
-				m.run.session, m.step.index, m.step.reading = textOnlySession{page: map[kit.Lang]kit.Page{lang: prose}, step: step}, i, i
-				m.step.state().setupDone = true
-				for _, size := range [][2]int{{page.MinWidth, page.MinHeight}, {minWideWidth, minWideHeight}} {
-					c.SetSize(size[0], size[1])
-					for _, m.step.phase = range []stepPhase{phaseLearnersTurn, phasePredicting, phasePassed} {
-						if m.step.state().outcome = nil; m.step.phase != phaseLearnersTurn && step.Question == nil {
-							continue
-						}
-						if m.panes.scrollOffsets[stepPane] = 0; m.step.phase == phasePassed {
-							m.step.state().outcome, m.panes.scrollOffsets[stepPane] = &kit.Outcome{Correct: 1}, offsetAtEnd
-						}
-						if missing := m.firstHiddenLine(); missing != "" {
-							t.Errorf("%v: %s, step %s: %q is not on the screen", size, kit.ProseFile(ex.ID, lang), step.Name, missing)
-						}
-					}
-				}
-			}
-		}
+// showStep returns a page at the beginning of a step, which waits for the answer or for the first line.
+func showStep(t *testing.T, c *page.Common, ex kit.Exercise, index int) *Model {
+	prose, err := ex.Page(c.Lang)
+	if err != nil {
+		t.Fatal(err)
 	}
+	m := New(c, ex, index, nil, nil)
+	m.run.session = textOnlySession{page: map[kit.Lang]kit.Page{c.Lang: prose}, step: ex.Steps[index]}
+	m.step.writeHeading(index)
+	m.step.writeText()
+	m.step.refreshLines()
+	m.step.phase, m.step.choiceCursor = phaseLearnersTurn, -1
+	if ex.Steps[index].Question != nil {
+		m.step.phase = phasePredicting
+	}
+	return m
 }
 
 // maxPagesPerStep keeps the texts short: on the smallest screen, enter reaches the task after two presses.
 const maxPagesPerStep = 3
 
-// firstHiddenLine reads on to the end of the step. It returns a line of its text, question or commands that no page had, or "".
-func (m *Model) firstHiddenLine() string {
-	w, h := m.layout().step.inner()
-	readPage := func() string {
-		lines, _ := m.body(stepPane, w, h).visibleLines(m.panes.scrollOffsets[stepPane])
-		return strings.Join(lines, "\n")
-	}
-	screens := readPage()
-	for n := 1; n < maxPagesPerStep && m.hasUnreadText(); n++ {
-		m.primaryAction()
-		screens += readPage()
-	}
-	lines := m.step.taskLines(w, h)
-	if m.step.phase == phasePredicting {
-		screens = readPage()
-	} else if m.step.phase == phaseLearnersTurn {
-		lines = slices.Concat(m.step.introLines(w), m.step.proseLines(w), lines)
-	}
-	for _, l := range lines {
-		if !strings.Contains(screens, l) {
-			return l
+// readPages presses enter to the end of the text, and returns what was on the screen.
+func (m *Model) readPages() (pages []string) {
+	for {
+		w := m.readWindow()
+		pages = append(pages, strings.Join(w.Lines, "\n"))
+		if m.enterAction(w) != enterReadsOn || len(pages) == maxPagesPerStep {
+			return pages
 		}
+		m.pressEnter(w)
+	}
+}
+
+// Enter leads through every line of a step's text. A question is then on the screen with all its choices.
+func TestEveryStepIsVisible(t *testing.T) {
+	for _, lang := range kit.Langs() {
+		c := page.NewCommon(golden.PlainTheme(), lang)
+		c.Mode = kit.Do
+		for _, ex := range exercises.All() {
+			for i, step := range ex.Steps {
+				for _, size := range [][2]int{{80, 24}, {120, 40}} {
+					c.SetSize(size[0], size[1])
+					if missing := showStep(t, c, ex, i).firstHiddenText(); missing != "" {
+						t.Errorf("%v: %s, step %s: %q is not on the screen", size, kit.ProseFile(ex.ID, lang), step.Name, missing)
+					}
+				}
+			}
+		}
+	}
+}
+
+// firstHiddenText returns a line of the step's text that no page has, or the question or the commands if the last page
+// doesn't have them whole. Otherwise it returns "".
+func (m *Model) firstHiddenText() string {
+	style, pages := m.transcriptStyle(), m.readPages()
+	for id := m.step.state().entries.heading + 1; id < m.log.Next(); id++ {
+		for _, line := range m.log.Entry(id).Lines(style) {
+			if !strings.Contains(strings.Join(pages, "\n"), line) {
+				return line
+			}
+		}
+	}
+	if task := strings.Join(m.step.openLines(style), "\n"); !strings.Contains(pages[len(pages)-1], task) {
+		return task
 	}
 	return ""
 }
 
-// A larger screen never shows less: pictures, tables and replies have at least as much room as on the smallest screen, once their pane
-// has the focus.
+// A larger screen never shows less: the diagram, the transcript and a panel have the room that the smallest one has.
 func TestALargerScreenShowsNoLess(t *testing.T) {
 	for _, ex := range exercises.All() {
 		c := page.NewCommon(golden.PlainTheme(), kit.En)
 		m := New(c, ex, 0, nil, nil)
+		roomAt := func(w, h int) []int {
+			c.SetSize(w, h)
+			m.SetSize()
+			m.panel.toggle(eventList)
+			panel := m.layout().panel
+			m.panel.close()
+			return []int{m.countNamedNodes(m.layout().stage), m.layout().talk.h, panel.w, panel.h}
+		}
+		small := roomAt(page.MinWidth, page.MinHeight)
 		for _, size := range [][2]int{{100, 32}, {119, 50}, {120, 30}, {120, 40}, {140, 40}, {160, 45}, {200, 60}} {
-			for _, focus := range []pane{consolePane, eventsPane} {
-				for form := eventList; form <= replicationView; form++ {
-					m.panes.focus, m.panes.eventsView = focus, form
-					c.SetSize(page.MinWidth, page.MinHeight)
-					small := m.layout()
-					c.SetSize(size[0], size[1])
-					large := m.layout()
-					w, h := large.paneSize(focus).inner()
-					minimum, low := small.paneSize(focus).inner()
-					if w < minimum || h < low || large.topo.h < small.topo.h && m.countNamedNodes(large.topo) < m.countNamedNodes(small.topo) {
-						t.Fatalf("%s: pane %d, form %d has %d×%d cells at %v, %d×%d on the smallest screen; topology %+v, %+v",
-							ex.ID, focus, form, w, h, size, minimum, low, large.topo, small.topo)
-					}
-				}
+			large := roomAt(size[0], size[1])
+			if !slices.EqualFunc(large, small, func(a, b int) bool { return a >= b }) {
+				t.Fatalf("%s at %v: nodes, rows and the panel's size are %v, want at least %v", ex.ID, size, large, small)
 			}
 		}
 	}
@@ -150,27 +153,15 @@ func TestHandsOnStepsFitAWideScreen(t *testing.T) {
 	for _, lang := range kit.Langs() {
 		c := page.NewCommon(golden.PlainTheme(), lang)
 		c.Mode = kit.Do
-		c.SetSize(minWideWidth, minWideHeight)
+		c.SetSize(120, 40)
 		for _, ex := range documents.Lessons() {
-			prose, err := ex.Page(lang)
-			if err != nil {
-				t.Fatal(err)
-			}
-			m := New(c, ex, 0, nil, nil)
 			for i, step := range ex.Steps {
 				for _, d := range walkthrough.Routes() {
 					if at, ok := d.PositionOf(ex.ID, i); ok {
 						c.Walk = &page.Walk{Document: d, Leg: d.Leg(at)}
 					}
 				}
-				m.run.session = textOnlySession{page: map[kit.Lang]kit.Page{lang: prose}, step: step}
-				m.step.index, m.step.reading, m.step.phase = i, i, phaseLearnersTurn
-				isPaged := m.hasUnreadText()
-				if step.Question != nil {
-					m.step.phase = phasePredicting
-					isPaged = isPaged || m.hasUnreadText()
-				}
-				if isPaged {
+				if len(showStep(t, c, ex, i).readPages()) > 1 {
 					t.Errorf("%s, step %s, %s: the text is paged, want one page", ex.ID, step.Name, lang)
 				}
 			}

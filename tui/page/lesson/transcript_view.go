@@ -17,12 +17,14 @@ const minReplyRows = 6
 // textWidth returns the width of the transcript, which lines up with the stage.
 func (m *Model) textWidth() int { return stageWidth(m.layout().talk.w) }
 
+func (m *Model) transcriptStyle() transcript.Style {
+	c, replyRows := m.common, max(minReplyRows, m.layout().talk.h/2-1)
+	return transcript.Style{Theme: c.Theme, Markdown: c.Markdown, Lang: c.Lang, Width: m.textWidth(), ReplyRows: replyRows}
+}
+
 // window returns the part of the transcript that fits between the step's title and the status.
 func (m *Model) window() transcript.Window {
-	c, h := m.common, m.layout().talk.h-1
-	style := transcript.Style{
-		Theme: c.Theme, Markdown: c.Markdown, Lang: c.Lang, Width: m.textWidth(), ReplyRows: max(minReplyRows, h/2-1),
-	}
+	style, h := m.transcriptStyle(), m.layout().talk.h-1
 	h -= len(m.statusLines()) + max(1, len(m.offerLines()))
 	return m.log.Window(transcript.Frame{Style: style, Height: h, Ending: m.openLines(style, h)})
 }

@@ -1,0 +1,125 @@
+package lesson_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"redislab/exercises"
+	"redislab/exercises/documents"
+	"redislab/exercises/kit"
+	"redislab/exercises/play"
+	"redislab/exercises/walkthrough"
+	"redislab/lab"
+	"redislab/lab/inproc"
+	"redislab/node/testset"
+	"redislab/tui/page"
+)
+
+func lessonByID(id string) kit.Exercise {
+	all := exercises.All()
+	return all[slices.IndexFunc(all, func(ex kit.Exercise) bool { return ex.ID == id })]
+}
+
+// walkOf returns the main route that takes a lesson, or nil.
+func walkOf(ex kit.Exercise) *page.Walk {
+	for _, d := range walkthrough.Routes() {
+		if at, ok := d.PositionOf(ex.ID, 0); ok {
+			return &page.Walk{Document: d, Leg: d.Leg(at)}
+		}
+	}
+	return nil
+}
+
+// finishLesson takes a lesson in a subtest, in simulated time. One lesson needs a real server.
+func finishLesson(t *testing.T, ex kit.Exercise, h habits) {
+	if slices.Contains(ex.Needs, lab.CanRealRedis) {
+		return
+	}
+	t.Run(h.name+"/"+ex.ID, func(t *testing.T) {
+		inproc.Bubble(t, func(t *testing.T) { startLearner(t, ex, walkOf(ex), h, inproc.Sim()).finish() })
+	})
+}
+
+// guidedLessons returns the curriculum without its challenges, the lessons of the main routes, and the demo.
+func guidedLessons() []kit.Exercise {
+	lessons := append(exercises.All(), play.Demo())
+	for _, d := range walkthrough.Routes() {
+		for _, ex := range d.Lessons() {
+			if !slices.ContainsFunc(lessons, func(other kit.Exercise) bool { return other.ID == ex.ID }) {
+				lessons = append(lessons, ex)
+			}
+		}
+	}
+	return slices.DeleteFunc(lessons, func(ex kit.Exercise) bool { return ex.Challenge || ex.Free })
+}
+
+// Between them, the learners have both sizes in both languages.
+func TestEveryLessonCanBeFinished(t *testing.T) {
+	learners := []habits{
+		{"enter", kit.Watch, always(byEnter), 0, 80, 24, kit.En},
+		{"slow", kit.Watch, always(byEnter), 20 * time.Second, 120, 40, kit.Zh},
+		{"typing", kit.Do, always(byTyping), 0, 80, 24, kit.Zh},
+		{"typing-over-offers", kit.Watch, always(byTyping), 0, 120, 40, kit.En},
+	}
+	quick := []string{"sentinel/wait", "operations/live-link", documents.ReplicasID, "replication/read-only"}
+	for i, h := range learners {
+		lessons := []kit.Exercise{lessonByID(quick[i])}
+		if testset.All.Runs() {
+			lessons = testset.Sample(16, guidedLessons())
+		}
+		for _, ex := range lessons {
+			finishLesson(t, ex, h)
+		}
+	}
+}
+
+func TestHandsOnLessonsTakeAnyMix(t *testing.T) {
+	lessons, seeds := []kit.Exercise{lessonByID(documents.ReplicasID)}, uint64(1)
+	if testset.All.Runs() {
+		lessons = append(documents.Lessons(), lessonByID(exercises.TourID))
+	}
+	if testset.Release.Runs() {
+		seeds = 8
+	}
+	for _, ex := range lessons {
+		for seed := range seeds {
+			random := rand.New(rand.NewPCG(seed, 0))
+			mix := func() way { return []way{byEnter, byTyping}[random.IntN(2)] }
+			finishLesson(t, ex, habits{fmt.Sprint(seed), kit.Watch, mix, time.Second, 100, 30, kit.En})
+		}
+	}
+}
+
+func TestLinesFromOwnClientCount(t *testing.T) {
+	lessons := []kit.Exercise{lessonByID(documents.SingleID)}
+	if testset.All.Runs() {
+		lessons = append(documents.Lessons(), lessonByID(exercises.TourID))
+	}
+	for _, ex := range lessons {
+		finishLesson(t, ex, habits{"own", kit.Watch, always(byOwnClient), 2 * time.Second, 100, 30, kit.En})
+	}
+}
+
+// The learner picks the first choice, which is wrong in all steps.
+func TestTourNeedsFewPageTurns(t *testing.T) {
+	for _, c := range []struct{ width, height, maxTurns int }{{100, 30, 0}, {80, 24, 4}} {
+		for _, lang := range kit.Langs() {
+			if !testset.All.Runs() && (c.maxTurns > 0 || lang != kit.En) {
+				continue
+			}
+			inproc.Bubble(t, func(t *testing.T) {
+				h := habits{mode: kit.Watch, nextWay: always(byEnter), width: c.width, height: c.height, lang: lang}
+				l := startLearner(t, lessonByID(exercises.TourID), nil, h, inproc.Sim())
+				l.finish()
+				if len(l.turnedPages) > c.maxTurns {
+					t.Errorf("%d presses only turn a page, want at most %d:\n%s",
+						len(l.turnedPages), c.maxTurns, strings.Join(l.turnedPages, "\n"))
+				}
+			})
+		}
+	}
+}

@@ -1,0 +1,108 @@
+package lesson
+
+import (
+	"context"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"redislab/exercises/kit"
+	"redislab/tui/i18n"
+	"redislab/tui/internal/transcript"
+)
+
+// The page can't see what the learner sends from their own client. But a node counts its commands, so the peeks watch
+// the counter of the next line's command. That says nothing about the arguments: if the checks then fail, the line is
+// offered again.
+
+// callCounts are two readings of such a counter, around the calls of a peek itself.
+type callCounts struct{ before, after int }
+
+// noCount stands for a counter that wasn't read.
+const noCount = -1
+
+// callWatch tells a single call by the learner from the steady traffic of programs and other nodes.
+type callWatch struct {
+	line       kit.Cmd
+	last       int
+	quietPeeks int
+	isBusy     bool // others send this command too
+}
+
+// minQuietPeeks is how long the counter must have stood still.
+const minQuietPeeks = 2
+
+// sawCall takes the counts for a line, and reports whether the learner has sent it since the last peek.
+func (w *callWatch) sawCall(line kit.Cmd, counts callCounts) bool {
+	if line != w.line {
+		*w = callWatch{line: line, last: noCount}
+	}
+	last := w.last
+	w.last = counts.after
+	switch {
+	case last == noCount || counts.before < last: // the node was down, or has restarted
+	case counts.before == last:
+		w.quietPeeks++
+	case counts.before == last+1 && w.quietPeeks >= minQuietPeeks && !w.isBusy:
+		*w = callWatch{}
+		return true
+	default:
+		w.isBusy = true
+	}
+	return false
+}
+
+// watchedLine returns the next line if the learner could send it from their own client, or else the zero value.
+func (m *stepModel) watchedLine() kit.Cmd {
+	open := m.state().offer.lines.open()
+	if m.common.IsGuest || m.unmet() != nil || m.onlyLooks() || m.solutionHidden() || len(open) == 0 {
+		return kit.Cmd{}
+	}
+	c := m.resolve(open[0].Cmd)
+	if !m.seen.view.Node(c.Node).Answers() || polledPattern.MatchString(c.Line) {
+		return kit.Cmd{}
+	}
+	return c
+}
+
+var (
+	// polledPattern matches what the lab, sentinels and cluster clients ask now and then.
+	polledPattern      = regexp.MustCompile(`(?i)^(info|ping|role|publish|cluster (info|nodes|slots|shards))\b`)
+	commandStatPattern = regexp.MustCompile(`cmdstat_([^:]+):calls=(\d+)(?:.*rejected_calls=(\d+))?`)
+)
+
+// countCalls returns how often a line's node has run or refused its command, or noCount.
+func countCalls(ctx context.Context, s Session, c kit.Cmd) (count int) {
+	if c.Node == "" {
+		return noCount
+	}
+	ctx, cancel := context.WithTimeout(ctx, viewTimeout)
+	defer cancel()
+	replies, err := s.Probe(ctx, c.Node, []string{"INFO", "commandstats"})
+	if err != nil || replies[0].Err() != nil {
+		return noCount
+	}
+	words := append(wordsOf(c), "", "")
+	for _, stat := range commandStatPattern.FindAllStringSubmatch(replies[0].Text, -1) {
+		name := stat[1]
+		if name == words[0] || name == words[0]+"|"+words[1] || name == "slaveof" && words[0] == "replicaof" {
+			calls, _ := strconv.Atoi(stat[2])
+			refused, _ := strconv.Atoi(stat[3]) // 0 on a server that doesn't count them
+			count += calls + refused
+		}
+	}
+	return count
+}
+
+// noteCalls finishes the next line if a peek has seen the learner send it.
+func (m *stepModel) noteCalls(line kit.Cmd, counts callCounts) {
+	offer := &m.state().offer
+	if line.Node == "" || line != m.watchedLine() || !offer.calls.sawCall(line, counts) {
+		return
+	}
+	offer.lines.open()[0].isInferred = true
+	offer.lines.finishNext()
+	offer.detourAt = offer.lines.doneCount()
+	name, _, _ := strings.Cut(line.Line, " ")
+	m.say(transcript.Quiet, format(i18n.SentElsewhere, line.Node, strings.ToUpper(name)))
+}
