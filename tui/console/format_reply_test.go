@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"redislab/node/resp"
+	"redislab/tui/internal/transcript"
 )
 
 func TestHistory(t *testing.T) {
@@ -28,15 +29,16 @@ func TestLongValueIsCut(t *testing.T) {
 	m := testModel(fakeNode{})
 	defer m.Close()
 	long := resp.Value{Kind: resp.BulkString, Text: strings.Repeat("\x00", 1<<20)}
-	m.Print(FormatFor([]string{"GET", "k"}, long))
-	m.Print(FormatFor([]string{"MGET", "k"}, resp.Value{Kind: resp.Array, Items: []resp.Value{long}}))
-	if len(m.outputLines) != 2 || len(m.outputLines[0])+len(m.outputLines[1]) > 3*maxLineBytes || !strings.HasSuffix(m.outputLines[0], "…") {
-		t.Errorf("%d lines; want 2 shortened lines, the first ending with %q", len(m.outputLines), "…")
+	m.log.Reply(FormatFor([]string{"GET", "k"}, long))
+	m.log.Reply(FormatFor([]string{"MGET", "k"}, resp.Value{Kind: resp.Array, Items: []resp.Value{long}}))
+	lines := m.outputLines()
+	if len(lines) != 2 || len(lines[0])+len(lines[1]) > 3*transcript.MaxLineBytes || !strings.HasSuffix(lines[0], "…") {
+		t.Errorf("%d lines; want 2 shortened lines, the first ending with %q", len(lines), "…")
 	}
 }
 
 func TestPrintableKeepsTheTerminalSafe(t *testing.T) {
-	got := printable("a\x1b[31mred\x07\r\nb\tc\x7f\xff中")
+	got := transcript.Printable("a\x1b[31mred\x07\r\nb\tc\x7f\xff中")
 	if want := "a·[31mred·\nb c··中"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

@@ -24,7 +24,7 @@ func TestGrepFiltersAReply(t *testing.T) {
 	} {
 		m := submitLine(t, testModel(node), line)
 		_, reply, _ := strings.Cut(screen(m), line)
-		reply, _, _ = strings.Cut(reply, "node-1 127.0.0.1:7001>")
+		reply, _, _ = strings.Cut(reply, "node-1>")
 		if got := strings.TrimSpace(reply); got != want {
 			t.Errorf("%s prints %q, want %q", line, got, want)
 		}
@@ -32,12 +32,13 @@ func TestGrepFiltersAReply(t *testing.T) {
 	}
 }
 
-func TestAFilteredReplyNeedsNoPager(t *testing.T) {
+func TestAFilteredReplyIsNotFolded(t *testing.T) {
 	msg := DoneMsg{Output: strings.Repeat("line\n", 50) + "myself"}
 	if err := msg.parse("CLUSTER NODES | grep myself"); err != nil {
 		t.Fatal(err)
 	}
-	if got := testModel(nil).Overflow(msg); got != nil {
-		t.Errorf("Overflow = %d lines, want none", len(got))
+	m, _ := testModel(nil).Update(msg)
+	if got := strings.Join(m.window(60).Lines, "\n"); got != "myself" {
+		t.Errorf("output = %q, want %q", got, "myself")
 	}
 }

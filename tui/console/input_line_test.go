@@ -63,8 +63,4 @@ func TestCursorIsSeen(t *testing.T) {
 			}
 		}
 	}
-	m.Blur()
-	if got := m.inputView(plainTheme(), 20, ""); strings.Contains(got, "▏") {
-		t.Errorf("a cursor without the focus: %q", got)
-	}
 }

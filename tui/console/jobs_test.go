@@ -12,6 +12,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/tui/internal/transcript"
 )
 
 // labConsole is a console on a lab in simulated time.
@@ -23,14 +24,13 @@ type labConsole struct {
 
 func newLabConsole(t *testing.T, l *lab.Lab) *labConsole {
 	dial := func(ctx context.Context, addr string) (net.Conn, error) { return l.Dial(ctx, lab.ClientEnd, addr) }
-	c := &labConsole{New(dial, Words{GivenUp: "stopped", JobEnded: "ended: ", ExitStatus: "(error) status %d"}), t, make(chan tea.Msg, 16)}
+	words := Words{GivenUp: "stopped", JobEnded: "ended: ", ExitStatus: "(error) status %d"}
+	c := &labConsole{New(dial, words, transcript.New()), t, make(chan tea.Msg, 16)}
 	var targets []Target
 	for _, n := range l.Nodes() {
 		targets = append(targets, Target{ID: n.ID(), Addr: n.Addr()})
 	}
 	c.SetTargets(append(targets, Target{ID: "lab", Line: l.Exec, Complete: l.Shell().Completions}))
-	c.SetSize(200, 10)
-	c.Focus()
 	t.Cleanup(func() { c.Close(); synctest.Wait() })
 	return c
 }
@@ -44,7 +44,9 @@ func (c *labConsole) send(msg tea.Msg) {
 
 func (c *labConsole) enter(line string) { c.SetLine(line); c.send(enterKey) }
 
-func (c *labConsole) text() string { return strings.Join(c.outputLines, "\n") }
+func (c *labConsole) clear() { c.log = transcript.New() }
+
+func (c *labConsole) text() string { return strings.Join(c.outputLines(), "\n") }
 
 func (c *labConsole) waitUntil(met func() bool) {
 	c.t.Helper()

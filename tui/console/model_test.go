@@ -16,6 +16,7 @@ import (
 	"github.com/muesli/termenv"
 
 	"redislab/node/resp"
+	"redislab/tui/internal/transcript"
 	"redislab/tui/widget"
 )
 
@@ -57,8 +58,10 @@ func (f fakeNode) serve(conn net.Conn, addr string, received func(line string)) 
 }
 
 func testModel(f fakeNode) Model {
-	m := New(f.dial, Words{Waiting: "waiting", Streaming: "streaming", Suggest: "try", NoNode: "no such node", SeveralNodes: "more than one", GivenUp: "stopped", Placeholder: "type",
-		Follows: "follows", Shows: "shows", ForLab: "for the lab: "})
+	m := New(f.dial, Words{
+		Waiting: "waiting", Streaming: "streaming", NoNode: "no such node", SeveralNodes: "more than one",
+		GivenUp: "stopped", Follows: "follows", Shows: "shows", ForLab: "for the lab: ",
+	}, transcript.New())
 	m.SetTargets([]Target{{ID: "node-1", Addr: "127.0.0.1:7001"}, {ID: "node-2", Addr: "127.0.0.1:7002"},
 		{ID: "lab", Line: func(_ context.Context, line string) (string, error) {
 			if line == "bad" {
@@ -66,8 +69,6 @@ func testModel(f fakeNode) Model {
 			}
 			return "did " + line, nil
 		}}})
-	m.SetSize(60, 8)
-	m.Focus()
 	return m
 }
 
@@ -100,7 +101,31 @@ func plainTheme() *widget.Theme {
 	return widget.NewTheme(r, true, true)
 }
 
-func screen(m Model) string { return strings.Join(m.View(plainTheme()), "\n") }
+// outputLines returns the transcript, neither wrapped nor folded.
+func (m Model) outputLines() (lines []string) {
+	style := transcript.Style{Theme: plainTheme(), Width: 2 * transcript.MaxLineBytes, ReplyRows: 20_000}
+	for id := range m.log.Next() {
+		if e := m.log.Entry(id); e != nil {
+			lines = append(lines, e.Lines(style)...)
+		}
+	}
+	return lines
+}
+
+func (m Model) lastOutputLine() string {
+	lines := m.outputLines()
+	return lines[len(lines)-1]
+}
+
+// window returns the transcript as a small screen shows it.
+func (m Model) window(width int) transcript.Window {
+	style := transcript.Style{Theme: plainTheme(), Width: width, ReplyRows: 6}
+	return m.log.Window(transcript.Frame{Style: style, Height: 8})
+}
+
+func screen(m Model) string {
+	return strings.Join(append(m.window(80).Lines, m.View(plainTheme(), 80, []string{"type"})...), "\n")
+}
 
 // "@node-2 GET k" is for one line, as the help says. "@lab" alone moves the prompt, which shows where the next line goes.
 func TestLinesGoToTheTarget(t *testing.T) {
@@ -114,35 +139,37 @@ func TestLinesGoToTheTarget(t *testing.T) {
 	m = submitLine(t, m, "@lab")
 	m = submitLine(t, m, "bad")
 	want := []string{
-		"node-1 127.0.0.1:7001> SET k v", "OK",
-		"node-1 127.0.0.1:7001> @node-2 GET k", `"v"`,
-		"node-1 127.0.0.1:7001> NOPE", "(error) ERR unknown at 127.0.0.1:7001",
-		"node-1 127.0.0.1:7001> @nobody PING", "(error) no such node: nobody",
-		"node-1 127.0.0.1:7001> @lab kill master", "did kill master",
-		"node-1 127.0.0.1:7001> @lab",
+		"node-1> SET k v", "OK",
+		"node-2> GET k", `"v"`,
+		"node-1> NOPE", "(error) ERR unknown at 127.0.0.1:7001",
+		"node-1> @nobody PING", "(error) no such node: nobody",
+		"lab> kill master", "did kill master",
+		"node-1> @lab",
 		"lab> bad", "(error) no such thing",
 	}
-	if got := strings.Join(m.outputLines, "\n"); got != strings.Join(want, "\n") {
+	if got := strings.Join(m.outputLines(), "\n"); got != strings.Join(want, "\n") {
 		t.Errorf("got\n%s\nwant\n%s", got, strings.Join(want, "\n"))
 	}
-	if lines := strings.Split(screen(m), "\n"); len(lines) != 8 || strings.TrimRight(lines[7], " ") != "lab> ▏type" {
-		t.Errorf("screen of %d lines ends with %q; want len(lines) = 8, strings.TrimRight(lines[7], \" \") = %q",
+	if lines := strings.Split(screen(m), "\n"); len(lines) != 9 || strings.TrimRight(lines[8], " ") != "lab> ▏type" {
+		t.Errorf("screen of %d lines ends with %q; want len(lines) = 9, strings.TrimRight(lines[8], \" \") = %q",
 			len(lines), lines[len(lines)-1], "lab> ▏type")
 	}
 }
 
-// If a learner sends a lab command to a node, the console shows how to send it to the lab.
+// A complete command of the lab needs no "@lab". For an incomplete one, the console shows a line that works.
 func TestACommandOfTheLabAtANode(t *testing.T) {
-	m := testModel(fakeNode{"kill node-2": "-ERR unknown command 'kill'\r\n", "kil node-2": "-ERR unknown command 'kil'\r\n"})
+	m := testModel(fakeNode{"kill": "-ERR unknown command 'kill'\r\n", "kil node-2": "-ERR unknown command 'kil'\r\n"})
 	defer m.Close()
-	m = submitLine(t, m, "kil node-2")
-	m = submitLine(t, m, "kill node-2")
-	want := []string{
-		"node-1 127.0.0.1:7001> kil node-2", "(error) ERR unknown command 'kil'",
-		"node-1 127.0.0.1:7001> kill node-2", "(error) ERR unknown command 'kill'", "for the lab: @lab kill node-2",
+	for _, line := range []string{"kill node-2", "kil node-2", "kill"} {
+		m = submitLine(t, m, line)
 	}
-	if got := strings.Join(m.outputLines, "\n"); got != strings.Join(want, "\n") {
-		t.Errorf("got\n%s\nwant\n%s", got, strings.Join(want, "\n"))
+	want := []string{
+		"lab> kill node-2", "did kill node-2",
+		"node-1> kil node-2", "(error) ERR unknown command 'kil'",
+		"node-1> kill", "(error) ERR unknown command 'kill'", "for the lab: @lab kill node-1",
+	}
+	if got := m.outputLines(); !slices.Equal(got, want) {
+		t.Errorf("output = %q, want %q", got, want)
 	}
 }
 
@@ -167,7 +194,7 @@ func TestATargetIsNamedByItsRole(t *testing.T) {
 	}
 	roles("master", "master")
 	m = submitLine(t, m, "@master PING")
-	if got := m.outputLines[len(m.outputLines)-1]; got != "(error) more than one master: node-1, node-2" {
+	if got := m.lastOutputLine(); got != "(error) more than one master: node-1, node-2" {
 		t.Errorf("with two masters: %q, want %q", got, "(error) more than one master: node-1, node-2")
 	}
 }
@@ -186,51 +213,18 @@ func TestHistoryKeysAndTargetKey(t *testing.T) {
 	}
 }
 
-func TestSuggestionIsTakenAndTickedOff(t *testing.T) {
-	m := testModel(fakeNode{"GET k": "$-1\r\n", "PING": "+PONG\r\n"})
-	defer m.Close()
-	m.Suggest([]Suggestion{{"node-2", "GET k"}, {"node-1", "PING"}}, []Suggestion{{"node-2", "ROLE"}, {"node-1", "ROLE"}})
-	if !strings.Contains(screen(m), "try @node-2 GET k") {
-		t.Errorf("the suggestion is not shown:\n%s", screen(m))
-	}
-	m, cmd := pressKeys(t, m, tea.KeyMsg{Type: tea.KeyRight}, enterKey)
-	m, _ = m.Update(cmd())
-	if s, _ := m.Next(); s.Line != "PING" {
-		t.Errorf("next suggestion %+v, want PING", s)
-	}
-	if m = submitLine(t, m, "@node-1 ping"); len(m.suggestions) != 0 {
-		t.Errorf("left: %v, want none", m.suggestions)
-	}
-	if !strings.Contains(screen(m), "try @node-2 ROLE") {
-		t.Errorf("what is worth a look is not shown when all is typed:\n%s", screen(m))
-	}
-	m = submitLine(t, m, "@node-2 ROLE")
-	if s, _ := m.Suggested(); s.Target != "node-1" {
-		t.Errorf("the next look is %+v, want s.Target = %q", s, "node-1")
-	}
-	if _, ok := m.Next(); ok {
-		t.Error("a look is taken for something to be typed")
-	}
-}
-
-// Only a reply that the console can't show together with its command is too long.
-func TestLongReplyOverflows(t *testing.T) {
-	m := testModel(nil)
-	defer m.Close()
-	lines := func(n int) string { return strings.Repeat("line\n", n) }
-	for _, c := range []struct {
-		msg  DoneMsg
-		want int
-	}{
-		{DoneMsg{Output: lines(7)}, 0},
-		{DoneMsg{Output: lines(8)}, 8},
-		{DoneMsg{Output: strings.Repeat("x", 60*7)}, 0},
-		{DoneMsg{Output: strings.Repeat("x", 60*7+1)}, 1},
-		{DoneMsg{Output: lines(80), streaming: true}, 0},
-		{DoneMsg{Output: lines(3 * maxPagerLines)}, maxPagerLines},
+// Only a reply that doesn't fit together with its command is folded.
+func TestLongReplyIsFolded(t *testing.T) {
+	for output, want := range map[string]int{
+		strings.Repeat("line\n", 7):      0,
+		strings.Repeat("line\n", 8):      8,
+		strings.Repeat("x", 60*7):        0,
+		strings.Repeat("x", 60*7+1):      1,
+		strings.Repeat("line\n", 30_000): 10_001, // with a note about the rest
 	} {
-		if got := m.Overflow(c.msg); len(got) != c.want {
-			t.Errorf("%d bytes: %d lines, want %d", len(c.msg.Output), len(got), c.want)
+		m, _ := testModel(nil).Update(DoneMsg{Output: output})
+		if _, got := m.window(60).Unfold(); len(got) != want {
+			t.Errorf("%d bytes unfold to %d lines, want %d", len(output), len(got), want)
 		}
 	}
 }
@@ -246,15 +240,15 @@ func TestWaitingCanBeInterrupted(t *testing.T) {
 	go func() { got <- cmd() }()
 	m.Interrupt()
 	m, _ = m.Update(<-got)
-	if m.Busy() || !strings.HasSuffix(strings.Join(m.outputLines, "\n"), "(given up)") {
-		t.Errorf("after giving up: %q; want an idle console that ends with %q", m.outputLines, "(given up)")
+	if m.Busy() || !strings.HasSuffix(strings.Join(m.outputLines(), "\n"), "(given up)") {
+		t.Errorf("after giving up: %q; want an idle console that ends with %q", m.outputLines(), "(given up)")
 	}
 }
 
 func TestUnreachableNode(t *testing.T) {
 	m := submitLine(t, testModel(nil), "PING")
-	if want := "Could not connect to Redis at 127.0.0.1:7001: Connection refused"; m.outputLines[1] != want {
-		t.Errorf("got %q, want %q", m.outputLines[1], want)
+	if want := "Could not connect to Redis at 127.0.0.1:7001: Connection refused"; m.outputLines()[1] != want {
+		t.Errorf("got %q, want %q", m.outputLines()[1], want)
 	}
 }
 
@@ -266,8 +260,7 @@ func TestViewFitsItsSize(t *testing.T) {
 	}
 	m.input.SetValue(strings.Repeat("很长的一行", 30))
 	for width := 20; width < 100; width += 7 {
-		m.SetSize(width, 9)
-		lines := strings.Split(screen(m), "\n")
+		lines := append(m.window(width).Lines, m.View(plainTheme(), width, nil)...)
 		if len(lines) != 9 {
 			t.Fatalf("width %d: %d lines, want 9", width, len(lines))
 		}
@@ -280,10 +273,10 @@ func TestViewFitsItsSize(t *testing.T) {
 }
 
 func TestTheOutputIsLimitedInBytes(t *testing.T) {
-	var m Model
-	m.width = 80
-	m.Print(strings.Repeat(strings.Repeat("x", maxLineBytes)+"\n", 50) + "last")
-	kept := strings.Join(m.outputLines, "")
+	const maxOutputBytes = 256<<10 + transcript.MaxLineBytes
+	m := testModel(nil)
+	m.printOutput(&job{openLine: strings.Repeat(strings.Repeat("x", transcript.MaxLineBytes)+"\n", 50) + "last"}, true)
+	kept := strings.Join(m.outputLines(), "")
 	if len(kept) > maxOutputBytes || !strings.HasSuffix(kept, "xlast") {
 		t.Errorf("the console keeps %d bytes, want the last %d at most", len(kept), maxOutputBytes)
 	}

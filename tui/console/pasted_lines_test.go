@@ -37,6 +37,7 @@ func TestPastedPrompts(t *testing.T) {
 			{"HOST:6380> set a 2", "READONLY", "node-1"},
 			{"node-2 HOST:8002> PING", "PONG", "node-2"},
 			{"192.168.199.131:8001> GET a", `"1"`, "node-1"},
+			{"node-2> set a 2", "READONLY", "node-1"},
 			{"redis> GET a", `"1"`, "node-1"},
 			{"ECHO redis> b", "wrong number", "node-1"},
 			{"$ GET a", `"1"`, "node-1"},
@@ -87,12 +88,4 @@ func TestAdviceForTutorialLines(t *testing.T) {
 			{"redis-server node-2/redis.conf", "Ready to accept", "node-1"},
 		})
 	})
-}
-
-func TestBareConfigNameCountsAsTheSuggestion(t *testing.T) {
-	m := testModel(nil)
-	m.Suggest([]Suggestion{{"lab", "redis-server node-2/redis.conf"}, {"lab", "redis-server node-1/redis.conf"}}, nil)
-	if m = submitLine(t, m, "./redis-server redis.conf &"); len(m.suggestions) != 1 || !strings.Contains(m.suggestions[0].Line, "node-2") {
-		t.Errorf("suggestions = %v, want only that for node-2", m.suggestions)
-	}
 }

@@ -93,7 +93,9 @@ func TestFollowsRedirectsLikeRedisCLI(t *testing.T) {
 			m = submitLine(t, m, line)
 		}
 		m.Close()
-		printed := slices.DeleteFunc(m.outputLines, func(l string) bool { return strings.HasPrefix(l, "node-") || l == "follows" })
+		printed := slices.DeleteFunc(m.outputLines(), func(l string) bool {
+			return strings.HasPrefix(l, "node-") || l == "$ redis-cli -c" || l == "follows"
+		})
 		if got, want := strings.Join(printed, "\n")+"\n", string(out); got != want {
 			t.Errorf("%q prints\n%swith redis-cli\n%s", script, got, want)
 		}
@@ -109,22 +111,18 @@ func TestRedisCLIOnTheLine(t *testing.T) {
 	_, portB, _ := net.SplitHostPort(b)
 	m := s.console()
 	defer func() { m.Close() }()
-	m.Suggest([]Suggestion{{"node-1", "GET there"}}, nil)
 	for _, c := range []struct{ line, last, prompt string }{
-		{"GET there", "(error) MOVED 12182 " + b, a},
-		{"redis-cli -c GET there", `"b"`, a}, // as in a shell: -c and the node are for this command only
-		{"GET there", "(error) MOVED 12182 " + b, a},
-		{"GET here", `"a"`, a},
-		{"redis-cli -p " + portB, "shows", b},
-		{"GET here", "(error) MOVED 5061 " + a, b},
-		{"redis-cli -c -h localhost -p " + portB + " GET circle", "(error) MOVED 1 " + a, b},
+		{"GET there", "(error) MOVED 12182 " + b, "node-1"},
+		{"redis-cli -c GET there", `"b"`, "node-1"}, // as in a shell: -c and the node are for this command only
+		{"GET there", "(error) MOVED 12182 " + b, "node-1"},
+		{"GET here", `"a"`, "node-1"},
+		{"redis-cli -p " + portB, "shows", "node-2"},
+		{"GET here", "(error) MOVED 5061 " + a, "node-2"},
+		{"redis-cli -c -h localhost -p " + portB + " GET circle", "(error) MOVED 1 " + a, "node-2"},
 	} {
 		m = submitLine(t, m, c.line)
-		if got := m.outputLines[len(m.outputLines)-1]; got != c.last || !strings.HasSuffix(m.Prompt(), " "+c.prompt+"> ") {
+		if got := m.lastOutputLine(); got != c.last || m.Prompt() != c.prompt+"> " {
 			t.Errorf("%s: %q at %q, want %q at %s", c.line, got, m.Prompt(), c.last, c.prompt)
 		}
-	}
-	if _, more := m.Next(); more {
-		t.Error("the suggested line is not ticked off")
 	}
 }

@@ -10,7 +10,7 @@ import (
 
 // echoedCommands returns the lines of the output that show a command.
 func echoedCommands(m Model) (lines []string) {
-	for _, line := range m.outputLines {
+	for _, line := range m.outputLines() {
 		if _, command, ok := strings.Cut(line, "> "); ok {
 			lines = append(lines, command)
 		}
@@ -26,16 +26,14 @@ func TestLinesEnteredWhileACommandRuns(t *testing.T) {
 	if more != nil || !m.Empty() {
 		t.Fatalf("something else runs already, or %q is left", m.Line())
 	}
-	var last tea.Msg
 	for cmd != nil {
-		last = cmd()
-		m, cmd = m.Update(last)
+		m, cmd = m.Update(cmd())
 	}
 	if got, want := echoedCommands(m), []string{"SET k v", "GET k", "@nobody PING"}; !slices.Equal(got, want) {
 		t.Errorf("ran %q, want %q", got, want)
 	}
-	if _, ok := last.(EmptyMsg); !ok {
-		t.Errorf("the empty line was lost: %#v, want it sent", last)
+	if len(m.Waiting()) > 0 {
+		t.Errorf("%q still wait, want none", m.Waiting())
 	}
 }
 

@@ -45,7 +45,7 @@ func TestCountsHaveASingular(t *testing.T) {
 		"TopoWritesTakenFmt": "has a text for one", "DiagramKeysInOneSlot": "from two", "CaptionNoQuorumFmt": "from two",
 		"CaptionNoMajorityFmt": "from two", "StuckTypos": "from three", "SlotsPerCellFmt": "no screen has 16384 cells",
 		"FaultSearchProgress": "every schedule has faults", "FaultSearchFoundNothing": "it tries many",
-		"CaptionLeaderCandidateFmt": "a lone sentinel has its vote at once",
+		"CaptionLeaderCandidateFmt": "a lone sentinel has its vote at once", "SendLines": "from two",
 	}
 	count := regexp.MustCompile(`(of |of the |/)?%d (?:acknowledged |more )?([a-z]{2,}s)\b`)
 	for name, text := range declaredTexts(t) {

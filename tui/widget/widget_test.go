@@ -194,3 +194,27 @@ func TestPager(t *testing.T) {
 	p.SetSize(40, 40)
 	sees("line 0")
 }
+
+func TestMenuWithTwoColumns(t *testing.T) {
+	m := widget.NewMenu("Menu", []widget.MenuItem{{Label: "first"}, {Label: "second"}, {Label: "third"}})
+	m.HasTwoColumns = true
+	for width, want := range map[int][]string{40: {"first third", "second"}, 20: {"first", "second", "third"}} {
+		lines := m.View(plainTheme(), width, 10)
+		var got []string
+		for _, line := range lines[1 : len(lines)-1] {
+			got = append(got, strings.Join(strings.Fields(strings.Trim(line, "┃│▸ ")), " "))
+		}
+		if !cmp.Equal(got, want) || widget.Width(lines[0]) > width {
+			t.Errorf("in %d cells, want the rows %q:\n%s", width, want, strings.Join(lines, "\n"))
+		}
+	}
+	for _, c := range []struct {
+		key  tea.KeyType
+		want int
+	}{{tea.KeyRight, 2}, {tea.KeyLeft, 0}, {tea.KeyDown, 1}, {tea.KeyRight, 2}} {
+		m, _ = m.Update(tea.KeyMsg{Type: c.key})
+		if _, got := m.Update(tea.KeyMsg{Type: tea.KeyEnter}); got != c.want {
+			t.Errorf("after %v, enter picks %d, want %d", c.key, got, c.want)
+		}
+	}
+}

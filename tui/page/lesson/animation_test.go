@@ -59,12 +59,12 @@ func TestAnimatedScreens(t *testing.T) {
 				updates string
 				keys    []string
 			}{
-				{"countdown", masterJustKilledView(), healthyEventLog, []string{"v"}},
+				{"countdown", masterJustKilledView(), healthyEventLog, []string{"/v"}},
 				{"split", splitBrainView(), healthyEventLog, nil},
-				{"streams", beyondBacklogView(), healthyEventLog, []string{"d"}},
-				{"wall", midFailoverView(), midFailoverEventLog, []string{"p"}},
-				{"wall-soon", masterJustKilledView(), healthyEventLog, []string{"p"}},
-				{"axis", afterFailoverView(), afterFailoverEventLog, []string{"v", "+", "+"}},
+				{"streams", beyondBacklogView(), healthyEventLog, []string{"/d"}},
+				{"wall", midFailoverView(), midFailoverEventLog, []string{"/p"}},
+				{"wall-soon", masterJustKilledView(), healthyEventLog, []string{"/p"}},
+				{"axis", afterFailoverView(), afterFailoverEventLog, []string{"/v", "+", "+"}},
 			} {
 				t.Run(fmt.Sprintf("%s-%s-%dx%d", c.name, lang, size[0], size[1]), func(t *testing.T) {
 					t.Parallel()
@@ -76,9 +76,9 @@ func TestAnimatedScreens(t *testing.T) {
 	}
 }
 
-// When letters turn out to be a command, the view for a projector makes way for the console.
+// The view for a projector makes way for a command that is being typed.
 func TestProjectorViewYieldsToConsole(t *testing.T) {
-	d := newSentinelDriver(t, kit.En, 80, 24, healthyView(), healthyEventLog).start().press("p")
+	d := newSentinelDriver(t, kit.En, 80, 24, healthyView(), healthyEventLog).start().press("/p")
 	d.wantText("MASTER", "0 of 3 say")
-	d.press("c").wantText("[Console]")
+	d.press("c").wantText("node-1> c▏")
 }

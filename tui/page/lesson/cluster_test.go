@@ -49,10 +49,10 @@ func TestClusterScreens(t *testing.T) {
 			view lab.View
 			keys []string
 		}{
-			{"cluster-beliefs", kit.En, deadMasterView(), []string{"b"}},
-			{"cluster-faults-class", kit.En, golden.ClusterView(), []string{"f", "c", "1"}},
-			{"cluster-slots", kit.En, golden.ClusterView(), []string{"z"}},
-			{"zh-cluster-beliefs", kit.Zh, deadMasterView(), []string{"b"}},
+			{"cluster-beliefs", kit.En, deadMasterView(), []string{"/b"}},
+			{"cluster-faults-class", kit.En, golden.ClusterView(), []string{"/f", "c", "1"}},
+			{"cluster-slots", kit.En, golden.ClusterView(), []string{"/z"}},
+			{"zh-cluster-beliefs", kit.Zh, deadMasterView(), []string{"/b"}},
 		} {
 			t.Run(fmt.Sprintf("%s-%dx%d", c.name, size[0], size[1]), func(t *testing.T) {
 				t.Parallel()
@@ -62,14 +62,14 @@ func TestClusterScreens(t *testing.T) {
 	}
 }
 
-// The keys switch between the views of the events pane.
+// The keys switch between the views of the panel.
 func TestBeliefsKey(t *testing.T) {
 	d := newClusterDriver(t, kit.En, 80, 24, deadMasterView()).start()
-	d.wantText("b beliefs")
-	d.press("b").wantText("[Who believes what]", "b close", "v failover")
-	d.press("v").wantText("[Failovers 0]", "b beliefs", "v close")
-	d.press("b", "b").wantText("[Step]", "b beliefs")
-	newDriver(t, kit.Watch, kit.En, 80, 24).start().press("enter", "b").wantText("This lesson has no cluster")
+	d.press("/").wantText("b cluster: who believes what")
+	d.press("b").wantText("─ Who believes what", "esc close")
+	d.press("/v").wantText("─ Failovers 0", "esc close")
+	d.press("/b", "/b").wantText("1. Kill a master")
+	newDriver(t, kit.Watch, kit.En, 80, 24).start().press("1", "/b").wantText("This lesson has no cluster")
 }
 
 // The console only follows a redirection when asked to. The topology shows the redirection in
@@ -82,10 +82,12 @@ func TestRedirectsOfTheConsole(t *testing.T) {
 		replies = replies[1:]
 		return reply
 	}
-	d.start().press("c").wantText("To follow them, type redis-cli -c")
+	d.start().press("enter")
 	d.press("GET foo", "enter").wantText("(error) MOVED 12182 127.0.0.1:7003", "MOVED  12182 127.0.0.1:7001: the slot is on 127.0.0.1:7003")
+	d.wantText("To follow them, type redis-cli -c")
 	d.press("redis-cli -c", "enter", "GET foo", "enter")
-	d.wantText("-> Redirected to slot [12182] located at 127.0.0.1:7002", `"bar"`, "node-2 127.0.0.1:7002> ", "ASK    12182 127.0.0.1:7001: try 127.0.0.1:7002")
+	d.wantText("-> Redirected to slot [12182] located at 127.0.0.1:7002", `"bar"`, "node-2> ",
+		"ASK    12182 127.0.0.1:7001: try 127.0.0.1:7002")
 }
 
 // A reply may arrive after the learner has left or restarted the lesson.
@@ -99,7 +101,7 @@ func TestLateRedirect(t *testing.T) {
 func TestRedirectsOfTheLab(t *testing.T) {
 	d := newClusterDriver(t, kit.En, 80, 24, golden.ClusterView())
 	d.s.LabLineReply = "(error) MOVED 12182 127.0.0.1:7003"
-	d.start().press("enter").wantText("MOVED  12182 lab: the slot is on 127.0.0.1:7003")
+	d.start().press("/s", "s").wantText("MOVED  12182 lab: the slot is on 127.0.0.1:7003")
 }
 
 // In a cluster, a fault can affect the bus alone, either between two nodes or around one node.
@@ -117,7 +119,7 @@ func TestClusterFaultMenus(t *testing.T) {
 		"i 1 4":   "line cut client node-1",
 		"g 1 5 x": "line partition node-1,node-5 node-2,node-3,node-4,node-6",
 	} {
-		d := newClusterDriver(t, kit.En, 80, 24, golden.ClusterView()).start().press("f")
+		d := newClusterDriver(t, kit.En, 80, 24, golden.ClusterView()).start().press("/f")
 		d.press(strings.Fields(keys)...)
 		calls := d.s.Calls()
 		if got := calls[len(calls)-1]; got != want {

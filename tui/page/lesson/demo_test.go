@@ -41,8 +41,7 @@ func (d *driver) withProse(step string) *driver {
 
 // showMidStep starts the lab's work, which does not finish, and then shows a view.
 func (d *driver) showMidStep() *driver {
-	d.m.Update(keyMsg("2"))
-	d.m.Update(keyMsg("enter"))
+	d.readOn().m.Update(keyMsg("2"))
 	d.s.LabView = midFailoverView()
 	d.run(d.m.Update(console.DoneMsg{}))
 	return d
@@ -60,9 +59,9 @@ func TestDemoScreens(t *testing.T) {
 				d.start().showMidStep().compareScreen("demo-failover-" + string(lang))
 				d = newDemoDriver(t, lang, size[0], size[1]).start()
 				d.s.LabView = afterFailoverView()
-				d.press("2", "enter").compareScreen("demo-answer-" + string(lang))
+				d.readOn().press("2").compareScreen("demo-answer-" + string(lang))
 				d.withProse("split").press("enter").compareScreen("demo-split-" + string(lang))
-				d.press("enter").compareScreen("demo-end-" + string(lang))
+				d.readOn().press("1").compareScreen("demo-end-" + string(lang))
 			})
 		}
 	}
@@ -70,20 +69,21 @@ func TestDemoScreens(t *testing.T) {
 
 // The learner only answers questions. The end leads to the page with the ways to continue.
 func TestDemoAdvancesAutomatically(t *testing.T) {
-	d := newDemoDriver(t, kit.En, 80, 24).start().press("m").press("2", "enter")
+	d := newDemoDriver(t, kit.En, 80, 24).start().press("/m", "esc").readOn().press("2")
 	d.wantText("✓ Correct.")
-	d.readOn().wantText("how one can lose data")
-	d.press("enter", "enter").wantText("86 acknowledged writes are gone")
+	d.readOn().wantText("[enter] next step")
+	d.press("enter").readOn().press("1").wantText("86 acknowledged writes are gone")
 	if d.press("enter"); !slices.Equal(d.sentToRoot, []tea.Msg{page.ContinueAfterDemo{}}) {
 		t.Errorf("the end sent %#v, want []tea.Msg{page.Doors{}}", d.sentToRoot)
 	}
 }
 
-// While the lab types, the console is visible, but letters are still keys.
+// The learner can leave while the lab types.
 func TestKeysWhileTheLabTypes(t *testing.T) {
-	d := newDemoDriver(t, kit.En, 80, 24).start().press("2")
-	d.m.Update(keyMsg("enter"))
-	d.press("q")
+	d := newDemoDriver(t, kit.En, 80, 24).start().readOn()
+	d.m.Update(keyMsg("2"))
+	d.wantText("esc cancel")
+	d.press("q", "enter")
 	if d.s.CloseCount() != 1 || !slices.Equal(d.sentToRoot, []tea.Msg{page.LeavePage{}}) {
 		t.Errorf("closed %d times, sent %#v; want d.s.Closed() = 1, d.sent to be []tea.Msg{page.Leave{}}", d.s.CloseCount(), d.sentToRoot)
 	}

@@ -139,7 +139,7 @@ func TestMenuRunsDeploymentFaults(t *testing.T) {
 		v := healthyView()
 		v.Nodes[2].State, v.Endpoint = lab.StateKilled, &view.EndpointView{}
 		d := newDeploymentDriver(t, kit.En, "sentinel zones=3 names=yes orchestrator=yes endpoint=master appendonly=yes", v)
-		calls := d.press("f").press(strings.Fields(keys)...).s.Calls()
+		calls := d.press("/f").press(strings.Fields(keys)...).s.Calls()
 		if _, err := lab.ParseCommand(want); calls[len(calls)-1] != "line "+want || err != nil {
 			t.Errorf("keys %s: last call = %q, parse error = %v; want the valid command %q", keys, calls[len(calls)-1], err, want)
 		}
@@ -149,7 +149,7 @@ func TestMenuRunsDeploymentFaults(t *testing.T) {
 func TestMenuLeavesOutWhatIsMissing(t *testing.T) {
 	d := newDeploymentDriver(t, kit.En, "sentinel", healthyView())
 	d.s.Caps.PowersOff = false
-	d.press("f", "m").wantText("new IP", "data set")
+	d.press("/f", "m").wantText("new IP", "data set")
 	for _, label := range []string{"DNS", "rolling update", "endpoint", "power off", "AOF"} {
 		if strings.Contains(d.m.View(), label) {
 			t.Errorf("the menu offers %q:\n%s", label, d.m.View())
@@ -168,7 +168,7 @@ func TestLargeClusterFitsThePage(t *testing.T) {
 	}
 	d := newDeploymentDriver(t, kit.En, text, v)
 	d.wantText("✗ zone-c is down: 66 nodes")
-	if calls := d.press("f", "c", "1", "3", "1").s.Calls(); calls[len(calls)-1] != "line cut zone-a zone-b" {
+	if calls := d.press("/f", "c", "1", "3", "1").s.Calls(); calls[len(calls)-1] != "line cut zone-a zone-b" {
 		t.Errorf("last call = %q, want a cut between two zones", calls[len(calls)-1])
 	}
 }

@@ -42,6 +42,7 @@ func TestAnElectionIsASequence(t *testing.T) {
 		inproc.Bubble(t, func(t *testing.T) {
 			p := newPlaygroundDriver(t, kind, 1, map[string]int{})
 			p.common.SetSize(80, 24)
+			p.m.SetSize()
 			p.passTime(time.Second)
 			home, want := boxPositions(p.m.View()), strings.Fields(c.phases)
 			var seen []string
@@ -118,7 +119,15 @@ func TestTheLabWaitsForTheElection(t *testing.T) {
 }
 
 func TestLeavingAnElectionFreesTheClock(t *testing.T) {
-	for name, leave := range map[string]func(*driver){"enter": func(d *driver) { d.press("enter") }, "program ends": func(d *driver) { d.m.CancelBackgroundWork() }} {
+	for name, leave := range map[string]func(*driver){
+		"esc": func(d *driver) { d.press("esc") },
+		"enter": func(d *driver) {
+			for i := 0; i < 20 && strings.Contains(d.m.View(), "[enter] next stage"); i++ {
+				d.press("enter")
+			}
+		},
+		"program ends": func(d *driver) { d.m.CancelBackgroundWork() },
+	} {
 		d, clock := newElectionDriver(t)
 		if leave(d.press(" ")); clock.Paused() || clock.Speed() != 1 {
 			t.Errorf("%s: paused = %v, speed = %v; want a running clock at speed 1", name, clock.Paused(), clock.Speed())
@@ -133,17 +142,18 @@ func TestTheVerdictWaitsForTheElection(t *testing.T) {
 	d.s.LabView, d.s.InitialEvents = afterFailoverView(), parseEvents(afterFailoverEventLog)
 	d.run(d.m.RequestView())
 	d.run(step)
-	if d.wantText("▶s_down", "Checks 0/1"); len(d.rec.calls) > 0 {
+	d.wantHidden("All checks passed")
+	if d.wantText("▶s_down"); len(d.rec.calls) > 0 {
 		t.Errorf("the step is over already: %v, want none", d.rec.calls)
 	}
-	d.advanceTicks(200).wantText("Checks 1/1 ✓")
+	d.advanceTicks(200).wantText("✓ All checks passed")
 }
 
 // The page asks the node which arguments are keys.
 func TestTypedKeysAreMarked(t *testing.T) {
 	inproc.Bubble(t, func(t *testing.T) {
 		p := newPlaygroundDriver(t, "cluster", 1, map[string]int{})
-		p.press("c", "MSET foo 1 bar 2", "enter").wantText("▲ 5061 ╌", "CROSSSLOT ╌", "╌ 12182 ▲")
+		p.press("MSET foo 1 bar 2", "enter").wantText("▲ 5061 ╌", "CROSSSLOT ╌", "╌ 12182 ▲")
 		p.press(`EVAL "return 1" 1 {user:7}:a foo`, "enter").wantText("{user:7}:a  CRC16(user:7)", "▲ 2780")
 		p.press("CLUSTER KEYSLOT foo", "enter").wantText("CRC16(foo) = 44950")
 		if p.press("PING", "enter"); strings.Contains(p.m.View(), "CRC16") {
@@ -169,7 +179,7 @@ func TestTheCandidatesQuorumCounts(t *testing.T) {
 func TestAForcedFailoverHasNoVotes(t *testing.T) {
 	inproc.Bubble(t, func(t *testing.T) {
 		p := newPlaygroundDriver(t, "sentinel", 1, map[string]int{})
-		p.press("c", "@sentinel-1 SENTINEL FAILOVER mymaster", "enter")
+		p.press("@sentinel-1 SENTINEL FAILOVER mymaster", "enter")
 		<-time.After(500 * time.Millisecond)
 		synctest.Wait()
 		p.run(p.m.RequestView())

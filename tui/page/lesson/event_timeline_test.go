@@ -11,14 +11,13 @@ import (
 	"redislab/node/event"
 	"redislab/tui/golden"
 	"redislab/tui/page"
-	"redislab/tui/widget"
 )
 
-// The pane shows the newest events, however many arrive. If the learner has scrolled back, the visible events
+// The panel shows the newest events, however many arrive. If the learner has scrolled back, the visible events
 // stay in place, even when the oldest ones are dropped.
 func TestTimelineForgetsTheOldest(t *testing.T) {
 	m := New(page.NewCommon(golden.PlainTheme(), kit.En), kit.Exercise{Topology: lab.Single, Steps: make([]kit.Step, 1)}, 0, nil, nil)
-	m.panes.focus = eventsPane
+	m.panel.toggle(eventList)
 	seq := 0
 	come := func(n int) string {
 		var es []lab.Event
@@ -26,9 +25,9 @@ func TestTimelineForgetsTheOldest(t *testing.T) {
 			seq++
 			es = append(es, lab.Event{Seq: uint64(seq), Kind: "k", Text: fmt.Sprintf("event-%d.", seq)})
 		}
-		m.panes.keepEventsInPlace(m.seen.addEvents(append(es, es...))) // duplicates must not count twice
-		r := m.layout().paneSize(eventsPane)
-		lines, _ := m.paneContent(eventsPane, widget.Box{Width: r.w, Height: r.h})
+		m.panel.keepEventsInPlace(m.seen.addEvents(append(es, es...))) // duplicates must not count twice
+		_, body := m.panelContent()
+		lines, _ := body.visibleLines(m.panel.offset)
 		return strings.Join(lines, "\n")
 	}
 	come(maxEvents)
@@ -36,12 +35,12 @@ func TestTimelineForgetsTheOldest(t *testing.T) {
 		t.Errorf("%d events, shown:\n%s\nwant len(m.seen.timeline.events) = %v, got to contain %q, got to contain %q",
 			len(m.seen.timeline.events), got, maxEvents, "event-1020.", "event-1016.")
 	}
-	m.scrollBy(eventsPane, -8)
+	m.scrollPanel(-8)
 	read := come(0)
 	if got := come(30); got != read || !strings.Contains(got, "event-1012.") {
 		t.Errorf("was read:\n%s\nnow:\n%s\nwant got = %v, got to contain %q", read, got, read, "event-1012.")
 	}
-	m.scrollBy(eventsPane, 38)
+	m.scrollPanel(38)
 	if got := come(1); !strings.Contains(got, "event-1051.") {
 		t.Errorf("back at the end, the newest is not shown:\n%s", got)
 	}
@@ -85,7 +84,7 @@ func TestOldFailoversStillCount(t *testing.T) {
 // Views are taken side by side, so an older one may arrive last. The page must not go back to it.
 func TestStaleViewIsDropped(t *testing.T) {
 	m := New(page.NewCommon(golden.PlainTheme(), kit.En), kit.Exercise{Topology: lab.Single, Steps: make([]kit.Step, 1)}, 0, nil, nil)
-	m.run.session = textOnlySession{}
+	m.run.session = clocklessSession{}
 	events := []lab.Event{{Seq: 1}, {Seq: 2}, {Seq: 3}}
 	for _, v := range []lab.View{{Seq: 2}, {Seq: 1}} {
 		m.handleView(viewMsg{view: v, events: v.Reflected(events)})
@@ -94,3 +93,7 @@ func TestStaleViewIsDropped(t *testing.T) {
 		t.Errorf("the view reaches event %d and the list has %d, want 2 and 2", m.seen.view.Seq, len(m.seen.timeline.events))
 	}
 }
+
+type clocklessSession struct{ Session }
+
+func (clocklessSession) Clock() (lab.ControlClock, bool) { return nil, false }

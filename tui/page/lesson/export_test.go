@@ -57,3 +57,8 @@ func (m *Model) BeatTickMsg() tea.Msg { return sessionMsg{m.run.sessionToken, be
 func (m *Model) PeekDueMsg() tea.Msg {
 	return sessionMsg{m.run.sessionToken, peekDueMsg{m.step.checks.round}}
 }
+
+// EnterPauseOverMsg returns the message that ends the latest pause of the enter key.
+func (m *Model) EnterPauseOverMsg() tea.Msg {
+	return sessionMsg{m.run.sessionToken, enterPauseOverMsg{m.step.pause.count}}
+}

@@ -9,6 +9,6 @@ func TestRestartMenuBeginsAtTheDeadNode(t *testing.T) {
 	inPlayground(t, "one-to-many", func(_ *testing.T, p *playgroundDriver) {
 		p.do("kill node-2")
 		p.passTime(time.Second)
-		p.press("f", "r").wantText("▸ 2 node-2  killed")
+		p.press("/f", "r").wantText("▸ 2 node-2  killed")
 	})
 }

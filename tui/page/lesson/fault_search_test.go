@@ -11,7 +11,6 @@ import (
 	"redislab/lab"
 	"redislab/lab/explore"
 	"redislab/lab/say"
-	"redislab/tui/page"
 	"redislab/tui/page/lesson"
 )
 
@@ -24,13 +23,12 @@ func TestClassIsNotOfferedTheSearch(t *testing.T) {
 		d := newPlayDriver(t, lang, 160, 45)
 		d.common.SearchFaults = nil
 		d.m = lesson.New(d.common, play.On(lab.Sentinel(3, 2), lab.Scenario{}), 0, d.s.Open, d.rec)
-		d.start().press("x")
-		if view := d.m.View(); strings.Contains(view, word) || !strings.Contains(view, "`r`") {
+		d.start().press("/x", "esc")
+		if view := d.m.View(); strings.Contains(view, word) || !strings.Contains(view, "`/r`") {
 			t.Errorf("want the whole text, without %q:\n%s", word, view)
 		}
-		if _, keys := d.m.Keys(); keys.FooterHint(d.common.Lang, page.SearchFaults, "").Help().Key != "" {
-			t.Error("the help lists the search")
-		}
+		d.wantText("`/f`")
+		d.press("/").wantHidden(word)
 	}
 }
 
@@ -48,12 +46,12 @@ func TestSearchFromAPlayground(t *testing.T) {
 		return r, nil
 	}
 	starts := func() int { return strings.Count(strings.ToLower(strings.Join(d.s.Calls(), " ")), "start") }
-	d.press("x", "1").wantText("No write was lost in 7 schedules")
-	d.press("x", "2").wantText("Found in schedule 7", "3 writes are lost", "isolate node-1", "start over and watch it")
+	d.press("/x", "1").wantText("No write was lost in 7 schedules")
+	d.press("/x", "2").wantText("Found in schedule 7", "3 writes are lost", "isolate node-1", "start over and watch it")
 	if d.press("esc"); starts() != 1 {
 		t.Errorf("esc has started over: %v, want starts() = 1", d.s.Calls())
 	}
-	if d.press("x", "2", "enter"); starts() != 2 {
+	if d.press("/x", "2", "enter"); starts() != 2 {
 		t.Errorf("enter has not started over: %v", d.s.Calls())
 	}
 }

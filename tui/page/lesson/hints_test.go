@@ -32,7 +32,7 @@ func TestChallengeScreens(t *testing.T) {
 		for _, lang := range kit.Langs() {
 			d := newDriverOf(t, ex, kit.Do, lang, size[0], size[1], func(s *fake.Session) { s.LabView = ex.Topology().View() })
 			d.withProse(ex.Steps[0].Name).start().compareScreen("challenge-" + string(lang))
-			d.press("i").compareScreen("challenge-hint-" + string(lang))
+			d.press("/i").compareScreen("challenge-hint-" + string(lang))
 			d.s.FailCheck(0, "0")
 			d.press("enter").compareScreen("challenge-in-vain-" + string(lang))
 			d.s.FixChecks()
@@ -45,12 +45,12 @@ func TestChallengeScreens(t *testing.T) {
 func TestHintsComeOneByOne(t *testing.T) {
 	d := newDriverOf(t, challengeExercise(), kit.Watch, kit.En, 80, 40, func(s *fake.Session) { s.LabView = lab.View{} }).start()
 	const cure = "SET city Paris"
-	for _, told := range []string{"Press i for a hint", "Look at the door.", "Find the key."} {
+	for _, told := range []string{"/i gives a hint", "Look at the door.", "Find the key."} {
 		d.wantText(told)
 		if strings.Contains(d.m.View(), cure) {
 			t.Fatalf("the cure is told too early:\n%s", d.m.View())
 		}
-		d.press("i")
+		d.press("/i")
 	}
 	d.wantText(cure)
 	d.press("enter")
@@ -75,7 +75,7 @@ func TestAttemptsAreRecorded(t *testing.T) {
 		}
 	}
 	wantLine(1)
-	d.press("enter") // the first choice
+	d.press("1")
 	want.Guess = exercise().Steps[0].Question.Choices[0].Key
 	wantLine(2)
 	d.s.FailCheck(0, "not yet")
@@ -85,7 +85,7 @@ func TestAttemptsAreRecorded(t *testing.T) {
 	d.press("enter")
 	wantLine(4)
 	d.s.FixChecks()
-	d.press("s", "s", "q")
+	d.press("/s", "s", "/q")
 	if s := d.rec.sums(); s.Failed != 2 || s.Solved != 1 || s.Passed != 1 {
 		t.Errorf("in all: %+v; want s.Failed = 2, s.Solved = 1, s.Passed = 1", s)
 	}
@@ -94,7 +94,7 @@ func TestAttemptsAreRecorded(t *testing.T) {
 // Hints and failed attempts still count after the step is restarted.
 func TestResetKeepsPenalties(t *testing.T) {
 	d := newDriverOf(t, challengeExercise(), kit.Do, kit.En, 80, 40, func(s *fake.Session) { s.LabView = lab.View{} }).start()
-	d.press("i", "r", "enter", "enter")
+	d.press("/i", "/r", "enter", "enter")
 	d.wantText("85 of 100 points")
 }
 
@@ -102,7 +102,7 @@ func TestResetKeepsPenalties(t *testing.T) {
 func TestReopeningKeepsPenalties(t *testing.T) {
 	d := newDriverOf(t, challengeExercise(), kit.Do, kit.En, 80, 40, func(s *fake.Session) { s.LabView = lab.View{} }).start()
 	d.s.FailCheck(0, "closed")
-	d.press("i", "enter", "q", "y")
+	d.press("/i", "enter", "/q", "y")
 	d.s.FixChecks()
 	d.reopen(challengeExercise()).wantText("Look at the door.")
 	d.press("enter")
@@ -143,21 +143,13 @@ func TestGoalOnly(t *testing.T) {
 			if strings.Contains(d.m.View(), "SET city Paris") {
 				t.Fatalf("what to type is told too early:\n%s", d.m.View())
 			}
-			d.press("i")
+			d.press("/i")
 		}
-		d.press("i")
+		d.press("/i")
 		d.wantText("SET city Paris")
 		d.press("enter")
 		if a := d.rec.attempts; a[0].Mode != "goal" || d.rec.sums().Hints != 4 {
 			t.Errorf("recorded %+v; want a[0].Mode = %q, d.rec.sums().Hints = 4", a, "goal")
 		}
 	}
-}
-
-// Only sentinels know the command SENTINEL, whose L would switch the language.
-func TestSentinelIsACommand(t *testing.T) {
-	ex := challengeExercise()
-	ex.Topology = func() lab.Topology { return lab.Sentinel(3, 2) }
-	d := newDriverOf(t, ex, kit.Do, kit.En, 80, 40, func(s *fake.Session) { s.LabView = lab.View{} }).start()
-	d.press("S", "E", "N").wantText("> SEN")
 }

@@ -173,15 +173,29 @@ func (d *driver) run(cmd tea.Cmd) {
 	}
 }
 
-// press presses keys. Before enter, it reads on to the end of the step's text.
+// press presses keys. Before enter, it reads on to the end of the text. "/f" stands for two keys.
 func (d *driver) press(keys ...string) *driver {
 	d.t.Helper()
 	for _, k := range keys {
-		if k == "enter" {
-			d.readOn()
+		switch {
+		case k == "ctrl+c":
+			d.run(d.m.Interrupt())
+		case len(k) == 2 && k[0] == '/':
+			d.press("/", k[1:])
+		default:
+			if k == "enter" {
+				d.readOn()
+			}
+			d.pressOnce(k)
 		}
-		d.run(d.m.Update(keyMsg(k)))
 	}
+	return d
+}
+
+// pressOnce presses one key, without reading on first.
+func (d *driver) pressOnce(k string) *driver {
+	d.t.Helper()
+	d.run(d.m.Update(keyMsg(k)))
 	return d
 }
 
@@ -195,7 +209,8 @@ func (d *driver) readOn() *driver {
 
 func keyMsg(k string) tea.KeyMsg {
 	named := map[string]tea.KeyType{"enter": tea.KeyEnter, "tab": tea.KeyTab, "shift+tab": tea.KeyShiftTab, "esc": tea.KeyEsc, "up": tea.KeyUp,
-		"down": tea.KeyDown, "left": tea.KeyLeft, "right": tea.KeyRight, "pgdown": tea.KeyPgDown, "pgup": tea.KeyPgUp, "ctrl+t": tea.KeyCtrlT}
+		"down": tea.KeyDown, "left": tea.KeyLeft, "right": tea.KeyRight, "pgdown": tea.KeyPgDown, "pgup": tea.KeyPgUp,
+		"ctrl+t": tea.KeyCtrlT, "ctrl+o": tea.KeyCtrlO}
 	if t, ok := named[k]; ok {
 		return tea.KeyMsg{Type: t}
 	}
@@ -224,10 +239,31 @@ func (d *driver) wantText(parts ...string) {
 	}
 }
 
+func (d *driver) wantHidden(parts ...string) {
+	d.t.Helper()
+	view := d.m.View()
+	for _, p := range parts {
+		if strings.Contains(view, p) {
+			d.t.Errorf("the screen shows %q:\n%s", p, view)
+		}
+	}
+}
+
+func (d *driver) wantSentToRoot(want ...tea.Msg) {
+	d.t.Helper()
+	if !slices.Equal(d.sentToRoot, want) {
+		d.t.Errorf("sent %#v, want %#v", d.sentToRoot, want)
+	}
+}
+
+// longProse makes a step's text too long for a small screen.
+var longProse = strings.Repeat("\n\nOne more paragraph.", 8)
+
 var sizes = [][2]int{{80, 24}, {140, 40}}
 
 // Every state of the page, at both sizes.
 func TestScreens(t *testing.T) {
+	failCheck := func(d *driver) { d.s.FailCheck(1, `node-2: city = "Paris"`) }
 	for _, size := range sizes {
 		for _, c := range []struct {
 			name string
@@ -237,25 +273,27 @@ func TestScreens(t *testing.T) {
 			keys []string
 		}{
 			{"predict", kit.Watch, kit.En, nil, nil},
-			{"ready", kit.Watch, kit.En, nil, []string{"enter"}},
-			{"passed", kit.Watch, kit.En, nil, []string{"2", "enter", "enter"}},
-			{"checks", kit.Watch, kit.En, nil, []string{"2", "enter", "enter", "tab"}},
-			{"acting", kit.Do, kit.En, nil, []string{"2", "enter"}},
-			{"console", kit.Do, kit.En, nil, []string{"2", "enter", "c", "right", "enter"}},
-			{"failed", kit.Do, kit.En, func(d *driver) { d.s.FailCheck(1, "node-2: city = \"Paris\"") }, []string{"2", "enter", "enter"}},
-			{"events", kit.Watch, kit.En, nil, []string{"e"}},
-			{"faults", kit.Watch, kit.En, nil, []string{"enter", "f"}},
-			{"faults-link", kit.Watch, kit.En, nil, []string{"enter", "f", "d"}},
-			{"time", kit.Watch, kit.En, nil, []string{"enter", "t"}},
-			{"leave", kit.Watch, kit.En, nil, []string{"enter", "enter", "q"}},
-			{"finished", kit.Watch, kit.En, nil, []string{"2", "enter", "enter", "enter", "enter", "enter", "enter"}},
+			{"ready", kit.Watch, kit.En, nil, []string{"2"}},
+			{"passed", kit.Watch, kit.En, nil, []string{"2", "enter"}},
+			{"checks", kit.Watch, kit.En, nil, []string{"2", "enter", "/a"}},
+			{"acting", kit.Do, kit.En, nil, []string{"2"}},
+			{"console", kit.Do, kit.En, nil, []string{"2", "PING", "enter", "right"}},
+			{"failed", kit.Do, kit.En, failCheck, []string{"2", "tab", "enter"}},
+			{"actions", kit.Do, kit.En, nil, []string{"2", "/"}},
+			{"zh-actions", kit.Do, kit.Zh, nil, []string{"2", "/"}},
+			{"events", kit.Watch, kit.En, nil, []string{"/e"}},
+			{"faults", kit.Watch, kit.En, nil, []string{"1", "/f"}},
+			{"faults-link", kit.Watch, kit.En, nil, []string{"1", "/f", "d"}},
+			{"time", kit.Watch, kit.En, nil, []string{"1", "/t"}},
+			{"leave", kit.Watch, kit.En, nil, []string{"1", "enter", "q", "enter"}},
+			{"finished", kit.Watch, kit.En, nil, []string{"2", "enter", "enter", "enter", "enter", "enter"}},
 			{"start-failed", kit.Watch, kit.En, func(d *driver) {
 				d.s.StartErr = errors.New("replication/read-only: start the lab: node node-1: port 7001 is in use: stop what listens there, or choose other ports with --ports")
 			}, nil},
 			{"zh-predict", kit.Watch, kit.Zh, nil, nil},
-			{"zh-acting", kit.Do, kit.Zh, nil, []string{"2", "enter"}},
-			{"zh-failed", kit.Do, kit.Zh, func(d *driver) { d.s.FailCheck(1, "node-2: city = \"Paris\"") }, []string{"2", "enter", "enter"}},
-			{"zh-faults", kit.Watch, kit.Zh, nil, []string{"enter", "f"}},
+			{"zh-acting", kit.Do, kit.Zh, nil, []string{"2"}},
+			{"zh-failed", kit.Do, kit.Zh, failCheck, []string{"2", "tab", "enter"}},
+			{"zh-faults", kit.Watch, kit.Zh, nil, []string{"1", "/f"}},
 		} {
 			t.Run(fmt.Sprintf("%s-%dx%d", c.name, size[0], size[1]), func(t *testing.T) {
 				t.Parallel()
@@ -272,7 +310,7 @@ func TestScreens(t *testing.T) {
 // Drawing must not change the page: the scroll position survives a drawing at a size where everything fits.
 func TestViewChangesNothing(t *testing.T) {
 	d := newDriver(t, kit.Watch, kit.En, 80, 24)
-	d.s.ProseByLang[kit.En] += "\n\nA text that is longer.\n\nLonger than the screen.\n\nMuch longer."
+	d.s.ProseByLang[kit.En] += longProse
 	d.start().press("pgdown")
 	before := d.m.View()
 	if !strings.Contains(before, "▲") {

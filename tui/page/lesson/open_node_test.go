@@ -13,7 +13,6 @@ import (
 	"redislab/lab"
 	"redislab/lab/inproc"
 	"redislab/tui/golden"
-	"redislab/tui/i18n"
 	"redislab/tui/page/lesson"
 	"redislab/tui/session"
 )
@@ -33,7 +32,7 @@ func (d *driver) mustShow(texts ...string) {
 
 func TestClickAnswersUnlessAMenuIsOpen(t *testing.T) {
 	d := newDriver(t, kit.Watch, kit.En, 200, 60).start()
-	d.press("f").click("2. an error")
+	d.press("/f").click("2. an error")
 	d.press("esc").click("3. OK")
 	if calls := strings.Join(d.s.Calls(), "; "); strings.Contains(calls, "guess 1") || !strings.Contains(calls, "guess 2") {
 		t.Errorf("calls = %s, want only guess 2", calls)
@@ -48,7 +47,7 @@ func TestInspectorShowsAFailover(t *testing.T) {
 		p.press("esc")
 		p.do("wait-failover")
 		p.passTime(3 * time.Second)
-		p.press("o", "4").mustShow("+switch-master", "switches to the second node", "= node-1")
+		p.press("/o", "4").mustShow("+switch-master", "switches to the second node", "= node-1")
 		p.press("2").mustShow("+ sentinel monitor", "- sentinel monitor", "  logfile")
 		p.press("3").mustShow("sentinel_masters:1")
 		p.press("4").mustShow("sentinel.conf")
@@ -59,7 +58,7 @@ func TestInspectorEditsTheConfiguration(t *testing.T) {
 	inproc.Bubble(t, func(t *testing.T) {
 		p := newPlaygroundDriver(t, "one-to-many", 0, map[string]int{})
 		n, save := p.lab.MustNode("node-2"), func() { p.run(p.m.Update(tea.KeyMsg{Type: tea.KeyCtrlS})) }
-		p.press("o", "2", "e", "replica-priority 7", "esc").mustShow("Not saved yet")
+		p.press("/o", "2", "e", "replica-priority 7", "esc").mustShow("Not saved yet")
 		p.do("redis-cli -p node-2 CONFIG REWRITE")
 		save()
 		p.mustShow("changed while you were editing")
@@ -72,28 +71,55 @@ func TestInspectorEditsTheConfiguration(t *testing.T) {
 	})
 }
 
+type labOwner interface{ Lab() *lab.Lab }
+
+// newFirstLessonDriver returns the first hands-on lesson, and the sessions that it has opened so far.
+func newFirstLessonDriver(t *testing.T) (*driver, *[]labOwner) {
+	t.Helper()
+	var opened []labOwner
+	d := newDriver(t, kit.Do, kit.En, 120, 40)
+	d.m = lesson.New(d.common, exercises.BuildPath().Lessons[0], 0, func(ex kit.Exercise) (lesson.Session, error) {
+		s := session.NewRegistry().Open(ex, inproc.Sim(), kit.Do, kit.En)
+		opened = append(opened, s)
+		t.Cleanup(func() {
+			d.m.CancelBackgroundWork()
+			if err := s.Close(); err != nil {
+				t.Error(err)
+			}
+		})
+		return s, nil
+	}, d.rec)
+	return d, &opened
+}
+
+func TestBareConfigNameCountsAsTheSuggestion(t *testing.T) {
+	inproc.Bubble(t, func(t *testing.T) {
+		d, _ := newFirstLessonDriver(t)
+		d.start().press("./redis-server redis.conf &", "enter").wantText("All checks passed")
+	})
+}
+
 func TestFirstStartOfANode(t *testing.T) {
 	inproc.Bubble(t, func(t *testing.T) {
-		ex := exercises.BuildPath().Lessons[0]
-		s := session.NewRegistry().Open(ex, inproc.Sim(), kit.Do, kit.En)
-		defer s.Close()
-		d := newDriver(t, kit.Do, kit.En, 120, 40)
-		d.m = lesson.New(d.common, ex, 0, func(kit.Exercise) (lesson.Session, error) { return s, nil }, d.rec)
-		defer d.m.CancelBackgroundWork()
+		d, _ := newFirstLessonDriver(t)
 		if picture := text(d.start().m.Frame().Picture); strings.Count(picture, "not started") != 3 || strings.Contains(picture, "master") {
 			t.Errorf("want three nodes that are not started, and no master:\n%s", picture)
 		}
-		d.press("c", "./redis-server ./node-1/redis.conf # my own spelling", "enter")
-		if strings.Contains(d.m.View(), i18n.YourTurnInConsole.En) {
-			t.Errorf("the console still asks for the command:\n%s", d.m.View())
-		}
+		const asked = "redis-server node-1/redis.conf"
+		d.readOn().wantText(asked)
+		d.press("./redis-server ./node-1/redis.conf # my own spelling", "enter")
+		d.wantHidden(asked)
 		if d.press("redis-server node-2/redis.conf", "enter"); strings.Contains(d.m.View(), "SPLIT BRAIN") {
 			t.Errorf("two unrelated masters count as a split brain:\n%s", d.m.View())
 		}
-		first := s
-		s = session.NewRegistry().Open(ex, inproc.Sim(), kit.Do, kit.En)
-		defer s.Close()
-		if d.press("esc", "s", "s"); s.Lab() == nil || first.Lab().MustNode("node-1").State() == lab.StateUp {
+	})
+}
+
+func TestSolutionStartsFromANewLab(t *testing.T) {
+	inproc.Bubble(t, func(t *testing.T) {
+		d, opened := newFirstLessonDriver(t)
+		d.start().press("redis-server node-2/redis.conf", "enter", "/s", "s").wantText("All checks passed")
+		if len(*opened) != 2 || (*opened)[0].Lab().MustNode("node-2").State() == lab.StateUp {
 			t.Error("the solution ran on top of the learner's attempt, want a new lab")
 		}
 	})

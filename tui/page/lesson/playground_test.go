@@ -70,8 +70,8 @@ func TestFiguresHaveThePicturesTime(t *testing.T) {
 }
 
 func TestScenarioIsSaved(t *testing.T) {
-	d := newPlayDriver(t, kit.En, 80, 24).start().press("c")
-	for _, key := range []string{"S", "E", "T", " ", "a", " ", "1", "enter", "esc", "w"} {
+	d := newPlayDriver(t, kit.En, 80, 24).start()
+	for _, key := range []string{"S", "E", "T", " ", "a", " ", "1", "enter", "/w"} {
 		d.press(key)
 	}
 	d.wantText("saved as playground-1.txt")
@@ -81,18 +81,18 @@ func TestScenarioIsSaved(t *testing.T) {
 }
 
 func TestPlaygroundSurvivesStrayKey(t *testing.T) {
-	d := newPlayDriver(t, kit.En, 80, 24).start().press("q", "n", "m")
+	d := newPlayDriver(t, kit.En, 80, 24).start().press("q", "enter", "n", "/m")
 	if d.s.CloseCount() > 0 {
 		t.Fatal("q alone ends the playground")
 	}
-	d.press("q", "y")
+	d.press("q", "enter", "y")
 	if !slices.Equal(d.sentToRoot, []tea.Msg{page.LeavePage{}}) {
 		t.Errorf("got %v, want []tea.Msg{page.Leave{}}", d.sentToRoot)
 	}
 }
 
 func TestProgramsAreStarted(t *testing.T) {
-	d := newPlayDriver(t, kit.En, 80, 24).start().press("u")
+	d := newPlayDriver(t, kit.En, 80, 24).start().press("/u")
 	d.wantText("from replicas, which may lag")
 	d.press("r", "3")
 	if !slices.Contains(d.s.Calls(), "line load reads 200") {
@@ -105,7 +105,7 @@ func TestPlaygroundRewinds(t *testing.T) {
 	d.s.RecordedScenario = lab.Scenario{Name: "sentinel", End: 40 * time.Second, Lines: []lab.TypedLine{
 		{At: 5 * time.Second, Line: "kill node-1"}, {At: 30 * time.Second, Node: "node-2", Line: "SET a 1"},
 	}}
-	d.press("r").wantText("before kill node-1 (35s ago)", "before @node-2 SET a 1 (10s ago)")
+	d.press("/r").wantText("before kill node-1 (35s ago)", "before @node-2 SET a 1 (10s ago)")
 	d.press("2")
 	if d.s.CloseCount() != 1 || d.m.LessonID() != "play/sentinel" {
 		t.Errorf("%d labs closed, then %s; want d.s.Closed() = 1, d.m.Lesson() = %q", d.s.CloseCount(), d.m.LessonID(), "play/sentinel")
@@ -114,11 +114,11 @@ func TestPlaygroundRewinds(t *testing.T) {
 
 func TestPlaygroundCanKeepRunning(t *testing.T) {
 	d := newPlayDriver(t, kit.En, 80, 24).start()
-	if d.press("q", "k"); len(d.sentToRoot) > 0 {
+	if d.press("/q", "k", "esc"); len(d.sentToRoot) > 0 {
 		t.Errorf("where a lab ends with its screen: %v", d.sentToRoot)
 	}
 	d.common.CanKeepRunning = true
-	d.press("q", "k")
+	d.press("/q", "k")
 	if d.s.CloseCount() > 0 || !slices.Equal(d.sentToRoot, []tea.Msg{page.QuitKeepingLab{}}) {
 		t.Errorf("%d labs closed, %v; want d.s.Closed() at most 0, d.sent to be []tea.Msg{page.KeepRunning{}}", d.s.CloseCount(), d.sentToRoot)
 	}
@@ -135,7 +135,7 @@ func TestFiguresAreNotCut(t *testing.T) {
 			},
 		}}
 		if d.start(); size[0] == page.MinWidth {
-			d.press("tab")
+			d.press("/g")
 		}
 		d.wantText("  no writes for 12.0 s", "Longest write outage", "Writes failed", "45 (CLUSTERDOWN 7, refused 38)")
 	}

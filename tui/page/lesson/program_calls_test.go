@@ -10,7 +10,8 @@ func TestPlaygroundShowsTheWritersCalls(t *testing.T) {
 		inPlayground(t, kind, func(_ *testing.T, p *playgroundDriver) {
 			p.do("kill node-1")
 			p.passTime(time.Second)
-			p.press("a").wantText("The program's go-redis calls", "✓ ", `rdb.RPush(ctx, "`, " alike", "✗ ", "→ err: ")
+			p.press("/a")
+			p.wantText("The program's go-redis calls", "✓ ", `rdb.RPush(ctx, "`, " alike", "✗ ", "→ err: ")
 		})
 	}
 }

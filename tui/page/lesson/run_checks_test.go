@@ -28,24 +28,24 @@ func (d *driver) startSlowCheck() chan tea.Msg {
 // A check may wait for a failover. The page says at once what is missing, and the learner can go on.
 func TestChecksWaitInTheBackground(t *testing.T) {
 	for _, size := range sizes {
-		d := newDriver(t, kit.Do, kit.En, size[0], size[1]).start().press("2", "enter")
+		d := newDriver(t, kit.Do, kit.En, size[0], size[1]).start().press("2")
 		result := d.startSlowCheck()
 		d.wantText("… Waiting for: node-2 refuses the write with READONLY", "got: not yet")
 		d.s.FakeClock.Pause()
-		d.wantText("with READONLY — clock paused (t)")
-		d.press("f", "k", "3")
+		d.wantText("— clock paused (/t)")
+		d.press("/f", "k", "3")
 		if calls := d.s.Calls(); calls[len(calls)-1] != "line kill node-3" {
 			t.Errorf("no fault is possible: %v", calls)
 		}
 		d.s.SlowCheck <- struct{}{}
 		d.run(d.m.Update(<-result))
-		d.wantText("✓ All checks passed (2)")
+		d.wantText("✓ All checks passed")
 	}
 }
 
-// After a failed check, the lab looks again on its own. The learner keeps the console and still gets to see the answer.
+// After a failed check, the lab looks again on its own. The learner still gets to see the answer.
 func TestTheStepTurnsGreenByItself(t *testing.T) {
-	d := newDriver(t, kit.Do, kit.En, 80, 24).start().press("2", "enter")
+	d := newDriver(t, kit.Do, kit.En, 80, 24).start().press("2")
 	d.s.FailCheck(0, "no error yet")
 	waits := 0
 	d.common.WrapWaitingCmd = func(c tea.Cmd) tea.Cmd {
@@ -58,13 +58,11 @@ func TestTheStepTurnsGreenByItself(t *testing.T) {
 	if waits != 1 {
 		t.Errorf("%d commands wait for the next look, want 1", waits)
 	}
-	d.press("c")
 	d.run(d.m.Update(d.m.RecheckMsg()))
 	d.wantText("✗ Waiting for")
 	d.s.FixChecks()
 	d.run(d.m.Update(d.m.RecheckMsg()))
-	d.wantText("✓ All checks passed (2). Press enter to read on.", "[Console]", "[enter] read on")
-	d.press("enter").wantText("[Step]", "What happened: an error", "step 1/3")
+	d.wantText("✓ All checks passed", "The answer: an error", "step 1/3")
 	d.press("enter").wantText("step 2/3")
 	if got := d.rec.sums().Failed; got != 1 {
 		t.Errorf("%d failed tries, want 1: the lab's own looks are none", got)
@@ -73,19 +71,19 @@ func TestTheStepTurnsGreenByItself(t *testing.T) {
 
 // What the learner types may be all that was missing.
 func TestACommandIsFollowedByTheChecks(t *testing.T) {
-	d := newDriver(t, kit.Do, kit.En, 140, 40).start().press("2", "enter")
+	d := newDriver(t, kit.Do, kit.En, 140, 40).start().press("2")
 	d.s.FailCheck(0, "no error yet")
 	d.press("enter")
 	d.s.FixChecks()
-	d.press("c", "x", "enter").wantText("✓ All checks passed (2)")
+	d.press("x", "enter").wantText("✓ All checks passed")
 }
 
 // The lab's solution waits until the checks no longer use the session.
 func TestSolvingEndsTheChecks(t *testing.T) {
-	d := newDriver(t, kit.Do, kit.En, 80, 24).start().press("2", "enter")
+	d := newDriver(t, kit.Do, kit.En, 80, 24).start().press("2")
 	result := d.startSlowCheck()
 	d.s.SlowCheck = nil
-	d.press("s")
+	d.press("/s")
 	solved := firstOfBatch(d.m.Update(keyMsg("s")))
 	d.m.DrainInbox()
 	if strings.Contains(d.m.View(), "cancelled") {
@@ -93,7 +91,7 @@ func TestSolvingEndsTheChecks(t *testing.T) {
 	}
 	d.run(d.m.Update(solved))
 	d.run(d.m.Update(<-result))
-	d.wantText("✓ All checks passed (2)")
+	d.wantText("✓ All checks passed")
 	d.wantCalls("start", "guess 1", "do", "check", "solve", "check")
 }
 
@@ -103,14 +101,12 @@ func TestNothingToTypeBeforeTheStepBegins(t *testing.T) {
 	ex.Steps[0].Do = func(context.Context, *kit.Run) error { return nil }
 	d := newDriverOf(t, ex, kit.Do, kit.En, 140, 40, func(s *fake.Session) { s.LabView = sampleView() }).start().readOn()
 	d.s.BlockRunDo = make(chan struct{})
-	cmd, result := d.m.Update(keyMsg("enter")), make(chan tea.Msg, 1)
+	cmd, result := d.m.Update(keyMsg("1")), make(chan tea.Msg, 1)
 	go func() { result <- firstOfBatch(cmd) }()
-	if view := d.m.View(); strings.Contains(view, "SET city Paris") || strings.Contains(view, "Commands to try") {
-		t.Errorf("there is something to type:\n%s\nwant it not to contain %q, it not to contain %q", view, "SET city Paris", "Commands to try")
-	}
+	d.wantHidden("@node-2", "Type:", "with tab")
 	close(d.s.BlockRunDo)
 	d.run(d.m.Update(<-result))
-	d.wantText("Your turn", "Type, with", "@node-2  SET city Paris")
+	d.wantText("Type: @node-2 SET city Paris", "tab fills it in")
 }
 
 // firstOfBatch returns the first message of a command that may be a batch.
@@ -129,34 +125,42 @@ func firstOfBatch(cmd tea.Cmd) tea.Msg {
 // A lesson opens with what it is about. The arrows scroll to the question, and then choose.
 func TestTheIntroductionComesFirst(t *testing.T) {
 	const about = "Writes go to the master; what happens"
-	newDriver(t, kit.Watch, kit.En, 100, 32).start().wantText(about, "Try it.", "▸ 1. OK")
+	newDriver(t, kit.Watch, kit.En, 100, 32).start().wantText(about, "Try it.", "1. OK")
 	d := newDriver(t, kit.Watch, kit.En, 80, 24)
-	d.s.ProseByLang[kit.En] += "\n\nA text that is longer.\n\nLonger than its pane.\n\nMuch longer.\n\nReally.\n\nTruly."
-	d.start().wantText(about, "The text goes on")
-	for d.m.EnterReadsOn() {
+	d.s.ProseByLang[kit.En] += longProse
+	d.start().wantText(about, "press enter to read on")
+	for i := 0; i < 40 && !strings.Contains(d.m.View(), "predict first"); i++ {
 		d.press("down")
 	}
-	d.wantText("▸ 1. OK", "Predict first: choose")
+	d.press("down").wantText("▸ 1. OK", "[enter] answer")
 	d.press("down").wantText("▸ 2. an error")
 	d.press("up").wantText("▸ 1. OK")
+	d.press("enter").wantCalls("start", "guess 0", "do")
 }
 
-// A step's text may name a line before the question is answered. Nobody has to undo it: the line waits on the prompt.
+// A step's text may name a line before the question is answered. The line waits for the answer and the set-up.
 func TestALineOfTheStepWaitsForItsTurn(t *testing.T) {
-	d := newDriver(t, kit.Do, kit.En, 80, 24).start().press("c", "@node-2 set city Paris", "enter")
-	d.wantText("> @node-2 set city Paris", "answer the question first")
-	d.press("esc", "2", "enter", "c", "enter").wantText("> @node-2 set city Paris", "OK")
-	for _, keys := range [][]string{{"c", "@lab kill node-1", "enter"}, {"f", "k", "1"}} {
-		d = newSentinelDriver(t, kit.En, 80, 24, healthyView(), healthyEventLog).start().press(keys...)
-		d.wantText("The lab types this. Press esc, then enter")
-		if calls := d.s.Calls(); len(calls) != 1 {
-			t.Errorf("the line was carried out: %v, want len(calls) = 1", calls)
-		}
+	ex := exercise()
+	ex.Steps[0].Commands = []kit.Cmd{kit.AtLab("kill node-1")}
+	start := func() *driver {
+		return newDriverOf(t, ex, kit.Watch, kit.En, 80, 24, func(s *fake.Session) { s.LabView = sampleView() }).start()
 	}
-	d.press("f", "p", "2")
-	if calls := d.s.Calls(); calls[len(calls)-1] != "line pause node-2" {
-		t.Errorf("another line was not: %v", calls)
+	for _, keys := range [][]string{{"@lab kill node-1", "enter"}, {"kill node-1", "enter"}, {"/f", "k", "1"}} {
+		d := start().press(keys...)
+		d.wantText("kill node-1” will run once you have answered")
+		setup := d.m.Update(keyMsg("2"))
+		d.run(d.m.RequestView())
+		d.wantCalls("start", "guess 1")
+		d.run(setup)
+		d.wantCalls("start", "guess 1", "do", "line kill node-1", "check")
+
+		start().press(keys...).press("esc", "2").wantCalls("start", "guess 1", "do")
 	}
+	start().press("/f", "p", "2").wantCalls("start", "line pause node-2")
+
+	d := newDriver(t, kit.Do, kit.En, 80, 40).start()
+	d.press("@node-2 set city Paris", "enter").wantHidden("node-2> set")
+	d.press("2").wantText("node-2> set city Paris", "All checks passed")
 }
 
 // A challenge does its damage without a key. It names the symptoms only afterwards, so that they match the picture.
@@ -172,24 +176,25 @@ func TestAChallengeBeginsByItself(t *testing.T) {
 			t.Errorf("the symptoms come before the damage:\n%s", view)
 		}
 	}
-	d.press("c", "@node-2 SET city Paris", "enter").wantText("The lab is working")
+	d.press("PING", "enter").wantHidden("> PING")
 	d.run(fault)
 	d.wantCalls("start", "do")
-	d.wantText(append(symptoms, "Your turn")...)
+	d.wantText(append(symptoms, "/i gives a hint", "> PING")...)
 }
 
-// The narrow column of a wide screen shows as much of the checks as a small screen does.
-func TestFocusedChecksHaveRoom(t *testing.T) {
+// A failed check shows all that it saw. The other checks are one action away.
+func TestFailedChecksHaveRoom(t *testing.T) {
 	for _, size := range [][2]int{{80, 24}, {120, 40}} {
-		d := newDriver(t, kit.Do, kit.En, size[0], size[1]).start().press("2", "enter")
+		d := newDriver(t, kit.Do, kit.En, size[0], size[1]).start().press("2")
 		d.s.FailCheck(0, "sentinel-1: node-1, sentinel-2: node-1, sentinel-3: node-1")
-		d.press("enter", "tab").wantText("the key exists nowhere", "The lab keeps checking,")
+		d.press("enter").wantText("with READONLY", "sentinel-3: node-1", "The lab keeps checking.")
+		d.press("/a").wantText("the key exists nowhere")
 	}
 }
 
 func TestFailedCheckNamesOverload(t *testing.T) {
 	for delay, isNamed := range map[time.Duration]bool{200 * time.Millisecond: false, 2 * time.Second: true} {
-		d := newDriver(t, kit.Do, kit.En, 120, 40).start().press("2", "enter")
+		d := newDriver(t, kit.Do, kit.En, 120, 40).start().press("2")
 		d.s.Overload = lab.Overload{Delay: delay, FailureTimeout: 3 * time.Second}
 		d.s.FailCheck(0, "node-2")
 		if screen := d.press("enter").m.View(); strings.Contains(screen, "This machine was up to") != isNamed {

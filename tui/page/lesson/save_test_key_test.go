@@ -8,5 +8,6 @@ import (
 
 func TestSavedTestShowsItsGapsAndHowToMoveIt(t *testing.T) {
 	d := newDemoDriver(t, kit.En, 80, 24).start()
-	d.press("2", "enter", "T").wantText("go test", "can't repeat everything", "- Left out: MONITOR", "next to your go.mod", "go mod tidy")
+	d.press("2", "/T")
+	d.wantText("go test", "can't repeat everything", "- Left out: MONITOR", "next to your go.mod", "go mod tidy")
 }

@@ -15,6 +15,7 @@ func inPlayground(t *testing.T, name string, test func(*testing.T, *playgroundDr
 	inproc.Repeat(t, 1, func(t *testing.T, b *inproc.Backend) {
 		p := newPlaygroundDriverOn(t, b, name, map[string]int{})
 		p.common.SetSize(80, 24)
+		p.m.SetSize()
 		p.passTime(3 * time.Second)
 		test(t, p)
 	})
@@ -47,6 +48,7 @@ func TestAnOutageNeverGetsShorter(t *testing.T) {
 	for _, kind := range testset.Variants(1, []string{"sentinel", "cluster"}) {
 		inPlayground(t, kind, func(t *testing.T, p *playgroundDriver) {
 			p.common.SetSize(120, 40)
+			p.m.SetSize()
 			p.do("kill node-1")
 			var shown []float64
 			for range 20 {
@@ -80,10 +82,11 @@ func TestARemovedNodeIsNotDrawnAsAMaster(t *testing.T) {
 func TestTheLogTabFollowsLogfile(t *testing.T) {
 	inPlayground(t, "one-to-many", func(_ *testing.T, p *playgroundDriver) {
 		p.common.SetSize(120, 40)
+		p.m.SetSize()
 		for _, line := range []string{"stop node-1", `echo 'logfile "8002.log"' >> redis.conf`, "restart node-1"} {
 			p.do(line)
 		}
-		p.press("o", "1").mustShow("Ready to accept", "tail -f node-1/8002.log")
+		p.press("/o", "1").mustShow("Ready to accept", "tail -f node-1/8002.log")
 	})
 }
 

@@ -198,16 +198,16 @@ func TestSentinelScreens(t *testing.T) {
 			keys   []string
 		}{
 			{"sentinel-healthy", kit.En, healthyView(), healthyEventLog, nil},
-			{"sentinel-events", kit.En, midFailoverView(), midFailoverEventLog, []string{"e"}},
-			{"sentinel-mid", kit.En, midFailoverView(), midFailoverEventLog, []string{"v"}},
-			{"sentinel-after", kit.En, afterFailoverView(), afterFailoverEventLog, []string{"v"}},
-			{"sentinel-why-not", kit.En, noFailoverView(), abortedEventLog, []string{"v"}},
-			{"sentinel-none", kit.En, healthyView(), healthyEventLog, []string{"v"}},
-			{"sentinel-faults-class", kit.En, healthyView(), healthyEventLog, []string{"f", "i", "1"}},
-			{"sentinel-faults-link", kit.En, healthyView(), healthyEventLog, []string{"f", "c"}},
-			{"sentinel-faults-sides", kit.En, healthyView(), healthyEventLog, []string{"f", "g", "1", "4"}},
-			{"zh-sentinel-after", kit.Zh, afterFailoverView(), afterFailoverEventLog, []string{"v"}},
-			{"zh-sentinel-why-not", kit.Zh, noFailoverView(), abortedEventLog, []string{"v"}},
+			{"sentinel-events", kit.En, midFailoverView(), midFailoverEventLog, []string{"/e"}},
+			{"sentinel-mid", kit.En, midFailoverView(), midFailoverEventLog, []string{"/v"}},
+			{"sentinel-after", kit.En, afterFailoverView(), afterFailoverEventLog, []string{"/v"}},
+			{"sentinel-why-not", kit.En, noFailoverView(), abortedEventLog, []string{"/v"}},
+			{"sentinel-none", kit.En, healthyView(), healthyEventLog, []string{"/v"}},
+			{"sentinel-faults-class", kit.En, healthyView(), healthyEventLog, []string{"/f", "i", "1"}},
+			{"sentinel-faults-link", kit.En, healthyView(), healthyEventLog, []string{"/f", "c"}},
+			{"sentinel-faults-sides", kit.En, healthyView(), healthyEventLog, []string{"/f", "g", "1", "4"}},
+			{"zh-sentinel-after", kit.Zh, afterFailoverView(), afterFailoverEventLog, []string{"/v"}},
+			{"zh-sentinel-why-not", kit.Zh, noFailoverView(), abortedEventLog, []string{"/v"}},
 		} {
 			t.Run(fmt.Sprintf("%s-%dx%d", c.name, size[0], size[1]), func(t *testing.T) {
 				t.Parallel()
@@ -217,14 +217,14 @@ func TestSentinelScreens(t *testing.T) {
 	}
 }
 
-// The key switches between the two views of the pane. If there is nothing to switch to, it says so.
+// The key switches between the two views of the panel. If there is nothing to switch to, it says so.
 func TestLanesKey(t *testing.T) {
 	d := newSentinelDriver(t, kit.En, 80, 24, midFailoverView(), midFailoverEventLog).start()
-	d.press("v").wantText("[Failovers 0]", "v close")
-	d.press("v").wantText("[Step]", "v failover")
-	d.press("e").wantText("[Events 17]", "e close", "+selected-slave slave")
-	d.press("tab").wantText("v failover") // from every pane, while there is a failover to see
-	newDriver(t, kit.Watch, kit.En, 80, 24).start().press("enter", "v").wantText("Failovers need sentinels or a cluster")
+	d.press("/v").wantText("─ Failovers 0", "[enter] back to the text")
+	d.press("/v").wantText("1. Kill the master", "/v failover")
+	d.press("/e").wantText("─ Events 17", "[enter] back to the text", "+selected-slave slave")
+	d.press("esc").wantText("/v failover") // while there is a failover to see
+	newDriver(t, kit.Watch, kit.En, 80, 24).start().press("1", "/v").wantText("Failovers need sentinels or a cluster")
 }
 
 // A dead sentinel no longer reports its run ID, so the page remembers the name that belongs to it.
@@ -234,7 +234,7 @@ func TestDeadSentinelKeepsItsName(t *testing.T) {
 	gone := midFailoverView()
 	gone.Nodes[3].State, gone.Nodes[3].Sentinel = lab.StateKilled, nil
 	d.s.LabView = gone
-	d.press("enter", "v", "pgup").wantText("sentinel-2  +30.08          +30.18→1")
+	d.press("enter", "/v").wantText("sentinel-2 +30.08        +30.18→1")
 }
 
 // If a promoted replica dies, the page still shows it as a master, although the lesson planned it as a replica.
@@ -265,9 +265,9 @@ func TestSentinelFaultMenus(t *testing.T) {
 		"o 6 3":     "line cut-one-way node-1 * sentinel",
 		"g 1 4 x":   "line partition node-1,sentinel-1 node-2,node-3,sentinel-2,sentinel-3",
 		"g 1 2 1 x": "line partition node-2 node-1,node-3,sentinel-1,sentinel-2,sentinel-3",
-		"g x":       "start", // no node is chosen, so nothing happens
+		"g x":       "do", // no node is chosen, so nothing happens
 	} {
-		d := newSentinelDriver(t, kit.En, 80, 24, healthyView(), healthyEventLog).start().press("f")
+		d := newSentinelDriver(t, kit.En, 80, 24, healthyView(), healthyEventLog).start().press("/f")
 		d.press(strings.Fields(keys)...)
 		calls := d.s.Calls()
 		if got := calls[len(calls)-1]; got != want {
@@ -276,18 +276,14 @@ func TestSentinelFaultMenus(t *testing.T) {
 	}
 }
 
-// When a failover stalls, the page switches to the reasons, unless the learner is typing or in a menu. It does so only once.
-func TestPaneSwitchesToFailover(t *testing.T) {
-	for keys, want := range map[string]string{"": "[Failovers 0]", "c": "[Console]", "f": "Kill"} {
-		d := newSentinelDriver(t, kit.En, 80, 24, midFailoverView(), abortedEventLog).start().press(strings.Fields(keys)...)
-		if d.run(d.m.RequestView()); strings.Contains(d.m.View(), "[Failovers") {
-			t.Errorf("after %q the page has switched too early", keys)
-		}
-		d.s.LabView = noFailoverView()
-		d.run(d.m.RequestView())
-		if d.wantText(want); keys == "" {
-			d.press("v").run(d.m.RequestView())
-			d.wantText("[Step]")
-		}
-	}
+// When a failover stalls, the transcript gives the reasons. What the learner is typing stays.
+func TestAStalledFailoverIsExplained(t *testing.T) {
+	const reason = "Why no failover yet?"
+	d := newSentinelDriver(t, kit.En, 80, 24, midFailoverView(), abortedEventLog).start()
+	d.s.FailCheck(0, "node-1")
+	d.press("enter", "GET").run(d.m.RequestView())
+	d.wantHidden(reason)
+	d.s.LabView = noFailoverView()
+	d.run(d.m.RequestView())
+	d.wantText(reason, "> GET▏")
 }

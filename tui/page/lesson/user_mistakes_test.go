@@ -17,25 +17,25 @@ import (
 func TestUnsolvableStepIsReset(t *testing.T) {
 	for _, size := range sizes {
 		for _, lang := range kit.Langs() {
-			d := newDriver(t, kit.Do, lang, size[0], size[1]).start().press("2", "enter")
+			d := newDriver(t, kit.Do, lang, size[0], size[1]).start().press("2")
 			d.s.StepTrouble = kit.Trouble{Lost: kit.T("nobody takes over", "没有节点接管")}
 			d.refreshView().compareScreen("lost-" + string(lang))
 			d.s.StepTrouble = kit.Trouble{}
 			d.press("enter", "enter")
-			d.wantText(map[kit.Lang]string{kit.En: "Your turn", kit.Zh: "轮到你"}[lang])
+			d.wantText(map[kit.Lang]string{kit.En: "Type: ", kit.Zh: "请输入："}[lang])
 			d.wantCalls("start", "guess 1", "do", "close", "start", "guess 1", "do")
 		}
 	}
 }
 
 // refreshView makes the page take a new view.
-func (d *driver) refreshView() *driver { return d.press("c", "x", "enter", "esc") }
+func (d *driver) refreshView() *driver { return d.press("PING", "enter") }
 
 // If a node was killed between steps, the next step says so, and enter restores its beginning.
 func TestChangesBetweenStepsAreUndone(t *testing.T) {
-	d := newDriver(t, kit.Watch, kit.En, 80, 24).start().press("2", "enter", "enter", "enter")
+	d := newDriver(t, kit.Watch, kit.En, 80, 24).start().press("2", "enter", "enter")
 	d.s.StepTrouble = kit.Trouble{Changed: []kit.Change{{Node: "node-3", State: lab.StateKilled}}, Faults: []string{"cut node-1 node-2"}}
-	d.press("f", "h").press("x").wantText("node-3 killed, cut node-1 node-2", "[enter] reset this step")
+	d.press("/f", "h").wantText("node-3 killed, cut node-1 node-2", "[enter] reset this step")
 	d.s.StepTrouble = kit.Trouble{}
 	d.press("enter").wantText("Your own keys and changes are lost")
 	d.press("enter").wantText("step 2/3", "[enter] run step")
@@ -48,42 +48,25 @@ func TestChangesBetweenStepsAreUndone(t *testing.T) {
 func TestSolvingAfterAWrongTry(t *testing.T) {
 	d := newDriver(t, kit.Do, kit.En, 80, 24)
 	d.s.SolveErrs = []error{errors.New("slot 5 is not node-1's")}
-	d.start().press("2", "enter", "s", "s").wantText("All checks passed")
+	d.start().press("2", "/s", "s").wantText("All checks passed")
 	d.wantCalls("start", "guess 1", "do", "solve", "close", "start", "guess 1", "do", "solve", "check")
 	d = newDriver(t, kit.Do, kit.En, 80, 24)
 	d.s.SolveErrs = []error{errors.New("no"), errors.New("never")}
-	d.start().press("2", "enter", "s", "s").wantText("never")
+	d.start().press("2", "/s", "s").wantText("never")
 }
 
 func TestALetterAloneDoesNotSolve(t *testing.T) {
-	d := newDriver(t, kit.Do, kit.En, 80, 24).start().press("2", "enter")
-	d.press("s", "enter")
+	d := newDriver(t, kit.Do, kit.En, 80, 24).start().press("2")
+	d.press("s", "enter").wantText("Did you mean /s")
+	d.press("/s", "enter")
 	if slices.Contains(d.s.Calls(), "solve") {
 		t.Fatal("s and enter, as in a line that is typed, solve the step")
 	}
-	d.press("s", "s").wantText("All checks passed")
-	if d.press("c"); strings.Contains(d.m.View(), "ssc") {
-		t.Error("s, s and c, each meant as a key, are taken for the beginning of SSCAN")
-	}
-}
-
-// A command that is typed outside the console moves there, with its first letter.
-func TestACommandTypedOutsideTheConsole(t *testing.T) {
-	for _, line := range []string{"set city Paris", "info", "type k", "config get save", "cluster info", "client list", "lpush l 1", "@lab kill node-1"} {
-		d := newDriver(t, kit.Do, kit.En, 80, 24).start().press("2", "enter")
-		before := d.s.Calls()
-		for _, r := range line {
-			d.press(string(r))
-		}
-		d.wantText("> " + line)
-		if !slices.Equal(before, d.s.Calls()) {
-			t.Errorf("%s: it did something: %v, want before to be d.s.Calls()", line, d.s.Calls())
-		}
-	}
+	d.press("/s", "s").wantText("All checks passed")
 }
 
 func TestCtrlC(t *testing.T) {
-	d := newDriver(t, kit.Watch, kit.En, 80, 24).start().press("2", "enter", "enter", "c", "x", "y")
+	d := newDriver(t, kit.Watch, kit.En, 80, 24).start().press("2", "enter", "x", "y")
 	d.run(d.m.Interrupt())
 	if strings.Contains(d.m.View(), "> xy") || d.s.CloseCount() != 0 {
 		t.Error("the line is not cleared, or more was")
@@ -98,23 +81,22 @@ func TestCtrlC(t *testing.T) {
 }
 
 func TestAHiddenQuestionIsNotAnswered(t *testing.T) {
-	d := newDriver(t, kit.Watch, kit.En, 80, 24).start().press("c", "enter")
+	d := newDriver(t, kit.Watch, kit.En, 80, 24).start().press("/e", "1")
 	if calls := d.s.Calls(); len(calls) != 1 {
 		t.Fatalf("calls %v, want len(calls) = 1", calls)
 	}
 	d.wantText("3. OK, but only the replica has it")
-	d.press("enter")
+	d.press("1")
 	if calls := d.s.Calls(); !slices.Contains(calls, "guess 0") {
 		t.Errorf("calls %v, want it to contain %q", calls, "guess 0")
 	}
 }
 
-// In the console, letters are text. So the advice on how to undo a change includes the key that leaves the console.
+// Letters go to the prompt, so the advice on how to undo a change includes the slash.
 func TestHelpForChangesFitsTheConsole(t *testing.T) {
-	d := newDriver(t, kit.Do, kit.En, 80, 24).start().press("2", "enter")
+	d := newDriver(t, kit.Do, kit.En, 80, 24).start().press("2")
 	d.s.StepTrouble = kit.Trouble{Changed: []kit.Change{{Node: "node-3", State: lab.StateKilled}}}
-	d.press("c", "x", "enter").wantText("✗ Press esc, then r to reset the step or f to undo: node-3 killed")
-	d.press("esc").wantText("✗ Press f to undo this, or r to reset the step")
+	d.refreshView().wantText("✗ Undo this with /f, or reset the step with /r: node-3 killed")
 }
 
 // The status line mentions the lab's ports only once. After a reset, the learner needs to know how to go on.
@@ -122,7 +104,7 @@ func TestTakenPortsAreReportedOnce(t *testing.T) {
 	d := newDriver(t, kit.Watch, kit.En, 80, 24)
 	d.s.BusyPorts = []int{9001, 9002, 9003, 19001, 19002, 19003}
 	d.start().wantText("taken: 9001 9002 9003 19001 19002 19003")
-	d.press("r", "enter").wantText("Predict first")
+	d.press("/r", "enter").wantText("predict first")
 }
 
 // In a container, a line for the learner's own shell comes with the way to run it.
@@ -152,14 +134,14 @@ func TestContainerNote(t *testing.T) {
 		s.LabView, s.Answers = sampleView(), map[string]*kit.Outcome{"refused": {Guess: 0, Correct: 1}}
 	})
 	d.common.Container = "0123456789ab"
-	d.start().press("2", "enter", "enter").wantText("The nodes are inside a container.")
+	d.start().press("2", "enter").wantText("The nodes are inside a container.")
 }
 
-// On a wide screen the console keeps the focus while the lab works. The footer shows the keys that matter then.
+// While the lab works, the footer shows the keys that matter then.
 func TestKeysOfTheConsoleWhileTheLabIsAtWork(t *testing.T) {
-	d := newDriver(t, kit.Watch, kit.En, 140, 40).start().press("2", "enter", "c")
+	d := newDriver(t, kit.Watch, kit.En, 140, 40).start()
 	d.s.BlockRunDo = make(chan struct{})
-	d.m.Update(keyMsg("enter"))
+	d.m.Update(keyMsg("2"))
 	d.wantText("The lab is working", "esc cancel")
 	close(d.s.BlockRunDo)
 }

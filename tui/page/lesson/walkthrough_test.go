@@ -18,12 +18,12 @@ import (
 
 func TestWatchModeToTheEnd(t *testing.T) {
 	d := newDriver(t, kit.Watch, kit.En, 80, 24).start()
-	d.press("2", "enter")          // predict
-	d.press("enter")               // the lab acts
+	d.press("2")                   // predict
+	d.press("enter")               // send the line
 	d.press("enter", "enter")      // second step, run
 	d.press("enter", "enter")      // third
 	d.wantText("Lesson complete.") // and the score below it
-	d.wantCalls("start", "guess 1", "do", "solve", "check", "next", "do", "solve", "check", "next", "do", "solve", "check")
+	d.wantCalls("start", "guess 1", "do", "check", "next", "do", "solve", "check", "next", "do", "solve", "check")
 	want := []string{"pass watch refused", "pass watch outage", "pass watch end", "finish watch"}
 	if !slices.Equal(d.rec.calls, want) {
 		t.Errorf("progress %v, want %v", d.rec.calls, want)
@@ -40,16 +40,15 @@ func TestWatchModeToTheEnd(t *testing.T) {
 func TestDoModeToTheEnd(t *testing.T) {
 	d := newDriver(t, kit.Do, kit.En, 80, 24).start()
 	d.s.FailCheck(0, "no error yet")
-	d.press("2", "enter")          // the lab has no part of its own, so the baselines are stored without a key
-	d.press("c", "right", "enter") // the suggested line
-	d.press("enter")               // an empty line: check
+	d.press("2")              // the lab has no part of its own, so the baselines are stored without a key
+	d.press("right", "enter") // the suggested line
 	d.wantText("got: no error yet", "Waiting for: node-2 refuses the write")
 	d.s.FixChecks()
 	d.press("enter")
-	d.wantText("Press enter for the next step")
+	d.wantText("[enter] next step")
 	d.press("enter") // in the second step the lab has a part, which needs no key
-	d.wantText("Your turn. When you are done")
-	d.press("s", "s") // let the lab do it
+	d.wantText("Use commands or the faults menu")
+	d.press("/s", "s") // let the lab do it
 	d.press("enter", "enter")
 	d.wantText("Lesson complete.")
 	d.wantCalls("start", "guess 1", "do", "check", "check", "next", "do", "solve", "check", "next", "do", "solve", "check")
@@ -61,21 +60,21 @@ func TestDoModeToTheEnd(t *testing.T) {
 // Enter pages through a text that doesn't fit, and nothing is answered before its choices were on the screen.
 func TestEnterReadsOn(t *testing.T) {
 	d := newDriver(t, kit.Watch, kit.En, 80, 24)
-	d.s.ProseByLang[kit.En] += "\n\nA text that is longer.\n\nLonger than its pane.\n\nMuch longer.\n\nReally.\n\nTruly."
-	d.start().wantText("Writes go to the master", "▼ more (enter)", "[enter] read on")
+	d.s.ProseByLang[kit.En] += longProse
+	d.start().wantText("Writes go to the master", "▼ press enter to read on", "[enter] read on")
 	d.run(d.m.Update(keyMsg("enter")))
-	d.wantText("? You send", "3. OK, but only the replica has it", "[enter] answer")
+	d.wantText("? You send", "3. OK, but only the replica has it", "[1-3] answer")
 	d.wantCalls("start")
 }
 
 func TestLabFailureIsReportedAndRetried(t *testing.T) {
 	d := newDriver(t, kit.Watch, kit.En, 80, 24).start()
 	d.s.DoErr = errors.New("node node-1: it does not answer")
-	d.press("enter", "enter")
-	d.wantText("Failed: node node-1: it does not answer", "[enter] reset this step")
+	d.press("1")
+	d.wantText("✗ node node-1: it does not answer", "[enter] reset this step")
 	d.s.DoErr = nil
 	d.press("enter", "enter", "enter")
-	d.wantText("All checks passed (2)")
+	d.wantText("All checks passed")
 }
 
 func TestStartFailureAndRetry(t *testing.T) {
@@ -93,11 +92,10 @@ func TestStartFailureAndRetry(t *testing.T) {
 func TestCancel(t *testing.T) {
 	d := newDriver(t, kit.Watch, kit.En, 80, 24).start()
 	d.s.BlockRunDo = make(chan struct{})
-	d.press("enter")
-	cmd := d.m.Update(keyMsg("enter"))
+	cmd := d.m.Update(keyMsg("1"))
 	result := make(chan tea.Msg, 1)
 	go func() { result <- cmd() }()
-	d.wantText("The lab is working", "[esc] cancel")
+	d.wantText("The lab is working", "esc cancel")
 	if again := d.m.Update(keyMsg("enter")); again != nil {
 		t.Error("enter starts a second operation")
 	}
@@ -105,7 +103,7 @@ func TestCancel(t *testing.T) {
 	d.m.Update(<-result)
 	d.wantText("Cancelled.")
 	close(d.s.BlockRunDo)
-	d.press("enter", "enter", "enter").wantText("All checks passed (2)")
+	d.press("enter", "enter", "enter").wantText("All checks passed")
 }
 
 func TestFaultMenusTypeLines(t *testing.T) {
@@ -120,7 +118,7 @@ func TestFaultMenusTypeLines(t *testing.T) {
 		"h":     "line heal",
 		"r 1":   "line restart node-1",
 	} {
-		d := newDriver(t, kit.Watch, kit.En, 80, 24).start().press("enter", "f")
+		d := newDriver(t, kit.Watch, kit.En, 80, 24).start().press("1", "/f")
 		d.press(strings.Fields(keys)...)
 		calls := d.s.Calls()
 		if got := calls[len(calls)-1]; got != want {
@@ -131,14 +129,14 @@ func TestFaultMenusTypeLines(t *testing.T) {
 
 // The console shows a command from a menu as the line that the learner could have typed.
 func TestFaultIsEchoed(t *testing.T) {
-	d := newDriver(t, kit.Watch, kit.En, 140, 40).start().press("enter", "f", "k", "1")
-	d.wantText("lab> kill node-1", "Done: kill node-1 — OK")
+	d := newDriver(t, kit.Watch, kit.En, 140, 40).start().press("1", "/f", "k", "1")
+	d.wantText("lab> kill node-1", "\n OK ")
 }
 
 func TestFaultsThatTheBackendLacks(t *testing.T) {
 	d := newDriver(t, kit.Watch, kit.En, 80, 24)
 	d.s.Caps = lab.Capabilities{Pause: true}
-	d.start().press("enter", "f")
+	d.start().press("1", "/f")
 	d.wantText("cut          — not on this backend")
 	d.press("c")
 	for _, c := range d.s.Calls() {
@@ -151,23 +149,23 @@ func TestFaultsThatTheBackendLacks(t *testing.T) {
 func TestResumeIsOfferedForPausedNodesOnly(t *testing.T) {
 	d := newDriver(t, kit.Watch, kit.En, 80, 24)
 	d.s.LabView.Nodes[1].State = lab.StatePaused
-	d.start().press("enter", "f", "u", "1", "2")
+	d.start().press("1", "/f", "u", "1", "2")
 	if calls := d.s.Calls(); calls[len(calls)-1] != "line resume node-2" {
 		t.Errorf("calls %v, want calls[len(calls)-1] = %q", calls, "line resume node-2")
 	}
 }
 
 func TestTimeMenu(t *testing.T) {
-	d := newDriver(t, kit.Watch, kit.En, 80, 24).start().press("enter")
-	d.press("t", "p").wantText("clock paused")
-	d.press("t", "3", "t", "p", "t", "d").wantText("time ×20")
+	d := newDriver(t, kit.Watch, kit.En, 80, 24).start().press("1")
+	d.press("/t", "p").wantText("clock paused")
+	d.press("/t", "3", "/t", "p", "/t", "d").wantText("time ×20")
 	if d.s.FakeClock.TotalStepped() != 10*time.Second || d.s.FakeClock.Paused() || d.s.FakeClock.Speed() != 20 {
 		t.Errorf("clock: passed %v, paused %v, speed %v; want 10s, false, 20",
 			d.s.FakeClock.TotalStepped(), d.s.FakeClock.Paused(), d.s.FakeClock.Speed())
 	}
 	d = newDriver(t, kit.Watch, kit.En, 80, 24)
 	d.s.FakeClock = nil
-	d.start().press("t").wantText("time cannot be paused or stepped")
+	d.start().press("/t").wantText("time cannot be paused or stepped")
 }
 
 func TestLeaving(t *testing.T) {
@@ -176,17 +174,17 @@ func TestLeaving(t *testing.T) {
 	if d.s.CloseCount() != 0 {
 		t.Fatal("esc closed the lab")
 	}
-	d.press("q") // nothing would be lost yet
+	d.press("/q") // nothing would be lost yet
 	if d.s.CloseCount() != 1 || len(d.sentToRoot) != 1 || d.sentToRoot[0] != (page.LeavePage{}) {
 		t.Errorf("closed %d times, sent %#v; want one close and only page.Leave", d.s.CloseCount(), d.sentToRoot)
 	}
-	d = newDriver(t, kit.Watch, kit.En, 80, 24).start().press("enter", "enter", "q")
+	d = newDriver(t, kit.Watch, kit.En, 80, 24).start().press("1", "enter", "/q")
 	d.wantText("Leave? The lab stops")
 	d.press("n")
 	if d.s.CloseCount() != 0 {
 		t.Error("closed in spite of no")
 	}
-	d.press("q", "y")
+	d.press("/q", "y")
 	if d.s.CloseCount() != 1 {
 		t.Error("not closed after yes")
 	}
@@ -196,8 +194,8 @@ func TestLeaving(t *testing.T) {
 func TestLeavingWhileTheLabIsAtWork(t *testing.T) {
 	d := newDriver(t, kit.Watch, kit.En, 80, 24).start()
 	d.s.BlockRunDo = make(chan struct{})
-	d.press("enter")
-	run, leave := d.m.Update(keyMsg("enter")), d.m.Update(keyMsg("q"))
+	run := d.m.Update(keyMsg("1"))
+	leave := d.press("q").m.Update(keyMsg("enter"))
 	d.m.Update(run())
 	d.wantText("Stopping the lab")
 	d.run(leave)
@@ -207,8 +205,8 @@ func TestLeavingWhileTheLabIsAtWork(t *testing.T) {
 }
 
 func TestStartOver(t *testing.T) {
-	d := newDriver(t, kit.Watch, kit.En, 80, 24).start().press("enter", "enter", "enter")
-	d.press("r", "2")
+	d := newDriver(t, kit.Watch, kit.En, 80, 24).start().press("1", "enter", "enter")
+	d.press("/r", "2")
 	d.wantText("step 1/3", "? You send `SET city Paris`")
 	if d.s.CloseCount() != 1 {
 		t.Errorf("closed %d times, want 1", d.s.CloseCount())
@@ -234,7 +232,7 @@ func TestLabStartedAfterLeavingIsClosed(t *testing.T) {
 }
 
 func TestLanguageAtRuntime(t *testing.T) {
-	d := newDriver(t, kit.Watch, kit.En, 80, 24).start().press("L")
+	d := newDriver(t, kit.Watch, kit.En, 80, 24).start().press("/L")
 	if len(d.sentToRoot) != 1 || d.sentToRoot[0] != (page.SwitchLang{}) {
 		t.Fatalf("l sent %#v; want only page.SwitchLang", d.sentToRoot)
 	}
@@ -243,36 +241,20 @@ func TestLanguageAtRuntime(t *testing.T) {
 	d.wantText("副本是只读的", "先预测", "一个错误")
 }
 
-// h and l move, as in vi. Whoever presses l for the language, as in older versions, learns the new key.
-func TestLettersMove(t *testing.T) {
-	d := newDriver(t, kit.Watch, kit.En, 80, 24).start()
-	if d.press("l"); len(d.sentToRoot) != 0 {
-		t.Errorf("l sent %#v, want none", d.sentToRoot)
-	}
-	d.wantText("press L")
-	d.press("enter", "enter", "enter", "h").wantText("This is an earlier step")
+func TestChineseTranscriptQuotesChinese(t *testing.T) {
+	d := newDriver(t, kit.Do, kit.Zh, 80, 24).start()
+	d.s.FailCheck(1, "Paris")
+	d.press("2", "enter").wantText("你的预测：一个错误", "尚未满足：任何节点上都没有这个键")
+	d.s.FixChecks()
+	d.press("enter").wantText("正确答案：一个错误")
 }
 
 func TestModeAtRuntime(t *testing.T) {
-	d := newDriver(t, kit.Watch, kit.En, 80, 24).start().press("enter", "m")
+	d := newDriver(t, kit.Watch, kit.En, 80, 24).start().press("1", "/m")
 	if len(d.sentToRoot) != 1 || d.sentToRoot[0] != (page.SetMode{Mode: kit.Do}) {
 		t.Fatalf("m sent %#v; want only page.SetMode{Mode: kit.Do}", d.sentToRoot)
 	}
-	d.wantText("[enter] begin step") // not yet begun, so that m can be pressed again
-	d.press("enter").wantText("Your turn: press c", "Type, with")
-}
-
-func TestConsoleKeepsLettersToItself(t *testing.T) {
-	d := newDriver(t, kit.Do, kit.En, 80, 24).start().press("enter", "c")
-	d.press("q", "f", "?", "m", "l")
-	d.wantText("qf?ml")
-	if len(d.sentToRoot) != 0 || d.s.CloseCount() != 0 {
-		t.Errorf("keys went to the page: %v; want d.sent empty, d.s.Closed() = 0", d.sentToRoot)
-	}
-	d.press("esc", "q")
-	if d.s.CloseCount() != 1 {
-		t.Error("after esc, q does not leave")
-	}
+	d.wantText("Do mode: you type", "Type: @node-2 SET city Paris", "[enter] check")
 }
 
 // New events don't move the lines that the learner is reading.
@@ -282,8 +264,8 @@ func TestEventsKeepTheirPlace(t *testing.T) {
 	for i := range 60 {
 		d.s.InitialEvents = append(d.s.InitialEvents, lab.Event{Seq: uint64(i + 1), Kind: "k", Text: fmt.Sprintf("event-%d.", i)})
 	}
-	d.start().press("e").wantText("Events 60", "event-59.", "▲ more")
-	d.press("pgup").wantText("▼ more")
+	d.start().press("/e").wantText("Events 60", "event-59.", "▲")
+	d.press("pgup").wantText("▼")
 	if strings.Contains(d.m.View(), "event-59.") {
 		t.Error("the newest event is still shown after scrolling up")
 	}
@@ -294,20 +276,15 @@ func TestEventsKeepTheirPlace(t *testing.T) {
 func TestEarlierStepsCanBeReadAgain(t *testing.T) {
 	for _, size := range [][2]int{{80, 24}, {140, 40}} {
 		d := newDriver(t, kit.Watch, kit.En, size[0], size[1]).start()
-		d.press("[").wantText("1. A write that is refused", "Predict first") // there is none before the first
-		d.press("2", "enter", "enter", "enter").wantText("2. The master is gone")
-		d.press("[").wantText("1. A write that is refused", "What happened: an error", "[enter] to step 2", "enter to return to step 2")
-		d.press("[").wantText("1. A write that is refused")
+		d.press("/[").wantText("1. A write that is refused", "predict first") // there is none before the first
+		d.press("2", "enter")
+		d.s.ProseByLang[kit.En] += strings.Repeat("\n\nMore.", 4) // the two steps must not fit on one screen
+		d.press("enter").wantText("2. The master is gone")
+		d.press("/[").wantText("1. A write that is refused", "A replica copies", "[enter] back to the end")
+		d.press("down", "down").wantText("The answer: an error")
+		d.press("/[").wantText("1. A write that is refused")
 		d.press("enter").wantText("2. The master is gone", "[enter] run step")
-		d.press("[", "]").wantText("2. The master is gone", "[enter] run step")
-		d.press("]").wantText("2. The master is gone")
-	}
-}
-
-// People type commands for the lab, and redis-cli, without opening the console first.
-func TestCommandsOutsideTheConsole(t *testing.T) {
-	for _, line := range []string{"kill", "redis"} {
-		d := newDriver(t, kit.Do, kit.En, 80, 24).start()
-		d.press(strings.Split(line, "")...).wantText("[Console]", "> "+line+"▏")
+		d.press("/[", "/]").wantText("2. The master is gone", "[enter] run step")
+		d.press("/]").wantText("2. The master is gone")
 	}
 }

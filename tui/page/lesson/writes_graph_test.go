@@ -16,7 +16,7 @@ func TestTheGraphShowsWhenWritesWereLost(t *testing.T) {
 		p.passTime(8 * time.Second)
 		p.do("kill node-2 node-3")
 		p.passTime(2 * time.Second)
-		p.press("enter").wantText("Writes per second", "██!!", "××", "partition", "node-2 kill")
+		p.press("esc").wantText("Writes per second", "██!!", "××", "partition", "node-2 kill")
 		load, sum := p.lab.WriteLoad(), view.WritesInSecond{}
 		for _, s := range load.Recent {
 			sum.Acknowledged, sum.Failed, sum.Lost = sum.Acknowledged+s.Acknowledged, sum.Failed+s.Failed, sum.Lost+s.Lost
@@ -27,7 +27,7 @@ func TestTheGraphShowsWhenWritesWereLost(t *testing.T) {
 		if want := (view.WritesInSecond{Acknowledged: load.Done, Failed: load.Failed(), Lost: load.Wrong}); sum != want {
 			t.Errorf("sum of all seconds = %+v, want %+v", sum, want)
 		}
-		p.press("pgdown").wantText("Yours to break")
+		p.press("pgup").wantText("Yours to break")
 	})
 }
 
