@@ -32,7 +32,8 @@ func (m *Model) openTourRecap(tour kit.Exercise) {
 func (m *Model) openDocumentRecap(d walkthrough.Document) {
 	routes, lessons := walkthrough.Routes(), d.Lessons()
 	at := slices.IndexFunc(routes, func(other walkthrough.Document) bool { return other.ID == d.ID })
-	m.openRecapOf(recordedLessons(d), onwardFrom(lessons[len(lessons)-1], routes[at+1:]))
+	longest := slices.MaxFunc(lessons, func(a, b kit.Exercise) int { return len(a.Steps) - len(b.Steps) })
+	m.openRecapOf(recordedLessons(d), onwardFrom(longest, routes[at+1:]))
 }
 
 // recordedLessons returns the lessons under which a route's progress is recorded, each with the route's steps only.
@@ -51,9 +52,9 @@ func recordedLessons(d walkthrough.Document) (lessons []kit.Exercise) {
 	return lessons
 }
 
-// onwardFrom offers the playground that is most like a lesson, and the first of some documents or else the start screen.
-func onwardFrom(last kit.Exercise, documents []walkthrough.Document) *recap.Onward {
-	topology, nodes := "one-to-many", last.Topology().Nodes
+// onwardFrom offers the playground that is like a lesson, and the first of some documents or else the start screen.
+func onwardFrom(ex kit.Exercise, documents []walkthrough.Document) *recap.Onward {
+	topology, nodes := "one-to-many", ex.Topology().Nodes
 	switch {
 	case slices.ContainsFunc(nodes, func(n lab.NodeSpec) bool { return n.Cluster }):
 		topology = "cluster"

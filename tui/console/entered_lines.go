@@ -173,3 +173,11 @@ func (m *Model) attach(to int, followRedirects bool) {
 
 // IsUnused reports whether nothing has been typed yet.
 func (m Model) IsUnused() bool { return m.Empty() && len(m.history.lines) == 0 }
+
+// InputFor returns what to type at the present prompt for a command.
+func (m Model) InputFor(c kit.Cmd) string {
+	if c.Node == m.Target().ID {
+		return c.Line
+	}
+	return c.Input()
+}

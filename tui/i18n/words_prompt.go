@@ -20,6 +20,7 @@ var (
 	MachineWasLate      = text("This machine was up to %s late, which may be the reason. Stop other work, and restart the step.",
 		"这台机器最多延迟了 %s，这可能就是原因。请停止其他任务，然后重新开始这一步。")
 	SentElsewhere    = text("(%s has got a %s from another client)", "（%s 收到了另一个客户端发来的 %s）")
+	GoalReached      = text("(your nodes have reached this step's goal another way)", "（你的节点已通过其他方式达到这一步的目标）")
 	LetterNeedsSlash = text("Letters go to the prompt. Did you mean /%s (%s)?", "字母会输入到提示符。你是想用 /%s（%s）吗？")
 	ConsoleLeftCLI   = text("(redis-cli has ended)", "（redis-cli 已退出）")
 	StartFailedHint  = text("Press enter to try again, or type q to go back.", "按 enter 重试，或输入 q 返回。")
@@ -96,6 +97,8 @@ var (
 // What the recap offers after the tour or a document.
 var (
 	RecapPlayground = text("try it in the playground", "去试验场试试")
+	RecapStepsDone  = text("steps done: %d/%d", "已完成 %d/%d 步")
+	RecapGoOn       = text("go on", "继续")
 	RecapNext       = text("next: %s", "下一站：%s")
 )
 

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"redislab/exercises/kit"
+	"redislab/tui/i18n"
+	"redislab/tui/internal/transcript"
 
 	tea "github.com/charmbracelet/bubbletea"
 )
@@ -92,9 +94,6 @@ func (m *stepModel) handlePeekDone(msg peekDoneMsg) tea.Cmd {
 		}
 		return m.schedulePeek()
 	}
-	if m.needsSetup() { // the learner has repaired the lab
-		return m.begin()
-	}
 	offer, allHold := &m.state().offer, msg.holding == len(m.current().Checks)
 	isCurrent := msg.sentCount == offer.sentCount && !m.console.Busy() && m.phase == phaseLearnersTurn
 	if isCurrent {
@@ -103,6 +102,9 @@ func (m *stepModel) handlePeekDone(msg peekDoneMsg) tea.Cmd {
 	isDone := allHold && isCurrent && m.hasTakenOtherRoute()
 	if !isDone && !m.checks.userRequested {
 		return m.schedulePeek()
+	}
+	if isDone && len(offer.lines.open()) > 0 && !m.solutionHidden() {
+		m.say(transcript.Quiet, i18n.GoalReached)
 	}
 	return m.startChecks()
 }

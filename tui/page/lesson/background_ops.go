@@ -28,6 +28,7 @@ type (
 		err           error
 		results       []kit.Result
 		outcome       *kit.Outcome
+		command       string
 		commandOutput string          // of a command for the lab
 		searchReport  *explore.Report // of a search
 	}
@@ -73,6 +74,9 @@ func (m *Model) handleStarted(msg startedMsg) tea.Cmd {
 	} else {
 		cmd = m.step.enterStep()
 	}
+	if m.step.ex.Free { // the graph may push the text out without a key
+		m.readWindow()
+	}
 	m.step.warnIfUnsaved()
 	return tea.Batch(cmd, m.step.requestView(true), m.run.waitForInbox(), m.console.fetchCommandNames(m.seen.topologySpec.Nodes), m.events.pollSlots())
 }
@@ -106,6 +110,9 @@ func (m *Model) handleOperationDone(msg operationDoneMsg) tea.Cmd {
 	}
 	if msg.searchReport != nil && msg.err == nil {
 		m.showSearchResult(*msg.searchReport)
+	}
+	if msg.command != "" && msg.err == nil && !m.showsTranscript() {
+		m.notice.set(i18n.AppliedPrefix.In(m.common.Lang) + " " + msg.command + " — " + oneLine(msg.commandOutput))
 	}
 	return m.restartIfNeeded(m.step.handleDone(msg))
 }

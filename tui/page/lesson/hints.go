@@ -67,7 +67,6 @@ func (m *stepModel) writeTask() {
 	for n := range m.state().effort.hintsAsked {
 		m.writeHint(n + 1)
 	}
-	m.writeNextHelp()
 	m.log.Present(from)
 }
 
@@ -80,7 +79,6 @@ func (m *stepModel) askHint() {
 	m.state().effort.hintsAsked++
 	from := m.log.Next()
 	m.writeHint(m.state().effort.hintsAsked)
-	m.writeNextHelp()
 	m.log.Follow()
 	m.log.Present(from)
 }
@@ -93,6 +91,7 @@ func (m *stepModel) writeHint(n int) {
 	}
 	m.writeProse()
 	if number >= 1 && number <= len(hints) {
+		m.addGap()
 		m.say(transcript.Strong, format(i18n.HintNOfMFmt, number, len(hints)))
 		m.log.Add(m.prose(hints[number-1]))
 	}
@@ -101,11 +100,8 @@ func (m *stepModel) writeHint(n int) {
 	}
 }
 
-// writeNextHelp says how to get further.
-func (m *stepModel) writeNextHelp() {
-	if !m.solutionHidden() {
-		return
-	}
+// nextHelp says how to get further while the solution is hidden.
+func (m *stepModel) nextHelp() kit.Text {
 	next := i18n.FindCausePrompt
 	switch {
 	case m.hintsShown() == len(m.current().Hints):
@@ -118,7 +114,7 @@ func (m *stepModel) writeNextHelp() {
 	if m.ex.Challenge {
 		next = format(i18n.WithHintCost, next, hintCost)
 	}
-	m.say(transcript.Quiet, next)
+	return next
 }
 
 // The full score of a challenge and the deductions.

@@ -88,7 +88,7 @@ func (m *Model) handleEmptyPromptKey(key string, w transcript.Window) (cmd tea.C
 		m.panel.mapHasKeys = true
 	case key == "tab" || key == "right":
 		if c, ok := m.step.suggestion(); ok {
-			m.console.SetLine(c.Input())
+			m.console.SetLine(m.console.InputFor(c))
 		}
 	case key == " ":
 		w.Scroll(pageRows(w))

@@ -57,7 +57,8 @@ func (m *Model) layout() layout {
 func (m *Model) stageHeightLimit() int {
 	h := m.common.Height - headerHeight - footerHeight
 	if m.seen.hasAutoFailover() || m.step.hasLoadProgram() {
-		return (h + 1) / 2
+		const roomy = 16 // large boxes, the slot bar and an election
+		return min((h+1)/2, max(roomy, h*9/20))
 	}
 	return h * 3 / 8 // there is no election to caption, and no program to show
 }

@@ -75,6 +75,8 @@ func (m *stepModel) taskLines(s transcript.Style) []string {
 		return nil
 	case len(offered) > 0:
 		return transcript.Offer{Label: i18n.NextLineLabel, Commands: offered}.Lines(s)
+	case m.isInProgress() && m.solutionHidden() && m.unmet() == nil:
+		return transcript.Message{Tone: transcript.Quiet, Text: m.nextHelp()}.Lines(s)
 	}
 	const maxListed = 3 // so that the replies stay on the screen
 	open := m.visibleLines()
@@ -137,10 +139,10 @@ func truncateLines(lines []string, n int) []string {
 }
 
 func (m *stepModel) startErrorLines(w int) []string {
-	t, lang := m.common.Theme, m.common.Lang
-	advice, reason := i18n.StartFailedHint, say.In(lang, m.err)
+	lang := m.common.Lang
+	reason := say.In(lang, m.err)
 	if m.run.own.start.From.Exists() {
-		advice, reason = i18n.NodesCannotStart, kit.FailureText(m.err).In(lang)
+		reason = kit.FailureText(m.err).In(lang)
 	}
-	return append(widget.WrapLines(reason, w), widget.WrapStyled(t.Bold, advice.In(lang), w)...)
+	return append([]string{m.common.Theme.Bad.Render(i18n.StartFailed.In(lang))}, widget.WrapLines(reason, w)...)
 }

@@ -64,8 +64,10 @@ func (m *Model) statusText() (text string, style lipgloss.Style) {
 		return i18n.SlowMotionStatus.In(lang), t.Bold
 	case m.run.busy():
 		return m.busyText(), t.Bold
+	case step.phase == phaseStartFailed && m.run.own.start.From.Exists():
+		return i18n.NodesCannotStart.In(lang), t.Bold
 	case step.phase == phaseStartFailed:
-		return i18n.StartFailed.In(lang), t.Bad
+		return i18n.StartFailedHint.In(lang), t.Bold
 	case step.phase == phaseFailed && step.mustReset() && !step.inTrouble(): // the transcript says why
 		return i18n.StepFailed.In(lang), t.Bad
 	case step.err != nil:

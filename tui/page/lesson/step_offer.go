@@ -228,6 +228,9 @@ func (m *stepModel) reopenDoubtfulLines() {
 func (m *stepModel) advance() tea.Cmd {
 	cmd := m.console.send()
 	isAtWork := !m.run.isIdle() || m.console.Busy()
+	if !isAtWork && m.needsSetup() && m.unmet() == nil && !m.isDisturbed() { // the learner has repaired the lab
+		return m.begin()
+	}
 	if isAtWork || !m.isInProgress() && m.unmet() == nil {
 		return cmd
 	}

@@ -17,9 +17,7 @@ func (m *stepModel) writeOutcome() {
 	if len(step.Roles) == 0 { // otherwise they are those of the next step by now
 		m.refreshProse()
 	}
-	if m.log.Entry(m.log.Next()-1) != (transcript.Gap{}) {
-		m.log.Add(transcript.Gap{})
-	}
+	m.addGap()
 	from := m.outcomeStart()
 	if st.outcome != nil {
 		m.log.Add(m.verdict(*st.outcome), m.prose(step.Question.Explain), transcript.Gap{})

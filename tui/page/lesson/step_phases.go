@@ -35,7 +35,7 @@ func (m *stepModel) enterStep() tea.Cmd {
 		return m.submitPrediction(st.guess)
 	case m.current().Question != nil:
 		m.phase = phasePredicting
-	case m.hasTask() || m.ex.Shown:
+	case (m.hasTask() || m.ex.Shown) && !m.isDisturbed():
 		return m.begin()
 	}
 	return nil
@@ -126,7 +126,7 @@ func (m *stepModel) runLabCommand(text string) tea.Cmd {
 		if err != nil {
 			out = "(error) " + say.In(m.common.Lang, err)
 		}
-		return operationDoneMsg{commandOutput: out, err: err}
+		return operationDoneMsg{command: text, commandOutput: out, err: err}
 	})
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"redislab/exercises/documents"
 	"redislab/exercises/kit"
+	"redislab/lab/say"
 	"redislab/tui/console"
 	"redislab/tui/container"
 	"redislab/tui/i18n"
@@ -24,8 +25,8 @@ type stepEntries struct {
 // inBoth returns a text in both languages, so that the transcript can follow a switch.
 func inBoth(text func(kit.Lang) string) kit.Text { return kit.T(text(kit.En), text(kit.Zh)) }
 
-// format fills in a text in both languages.
-func format(text kit.Text, args ...any) kit.Text { return kit.Textf(text.En, text.Zh, args...) }
+// format fills in a text in both languages. An argument may be such a text too.
+func format(text kit.Text, args ...any) kit.Text { return say.Textf(text.En, text.Zh, args...) }
 
 // expand fills in a text's placeholders.
 func (m *stepModel) expand(text kit.Text) kit.Text {
@@ -49,6 +50,14 @@ func (m *stepModel) say(tone transcript.Tone, text kit.Text) {
 	m.log.Add(transcript.Message{Tone: tone, Text: text})
 }
 
+// addGap separates what follows from the last entry.
+func (m *stepModel) addGap() {
+	last := m.log.Entry(m.log.Next() - 1)
+	if last != nil && last != (transcript.Gap{}) {
+		m.log.Add(transcript.Gap{})
+	}
+}
+
 // titleOf returns the title of the step with an index, without its number.
 func (m *stepModel) titleOf(index int) kit.Text {
 	step := m.ex.Steps[index]
@@ -57,10 +66,9 @@ func (m *stepModel) titleOf(index int) kit.Text {
 
 // writeHeading begins a step's page. The heading itself is only for scrolling: the line above the transcript has it.
 func (m *stepModel) writeHeading(index int) {
-	heading := transcript.Message{Tone: transcript.Title, Mark: "── ", Text: m.titleOf(index)}
-	if m.log.Entry(m.log.Next()-1) != nil {
-		m.log.Add(transcript.Gap{})
-	}
+	number, _ := m.numberOf(index)
+	heading := transcript.Message{Tone: transcript.Title, Mark: fmt.Sprintf("── %d. ", number), Text: m.titleOf(index)}
+	m.addGap()
 	m.steps[index].entries.heading = m.log.Add(heading)
 	m.log.NewPage()
 	m.log.KeepInView(m.log.Next())
@@ -205,8 +213,8 @@ func (m *stepModel) withContainerNote(prose string, lang kit.Lang) string {
 	return prose + "\n\n" + fmt.Sprintf(i18n.ContainerShellHint.In(lang), command)
 }
 
-// searchOfferPattern matches a line of a lesson's text that offers the search.
-var searchOfferPattern = regexp.MustCompile("(?m)^.*`/?x`.*\n?")
+// searchOfferPattern matches the clause of a lesson's text that offers the search.
+var searchOfferPattern = regexp.MustCompile("[;；,，][^;；,，\n]*`/x`[^.。\n]*")
 
 // stripSearchOffer removes the offer to search from a text, if the learner may not search.
 func (m *stepModel) stripSearchOffer(text string) string {

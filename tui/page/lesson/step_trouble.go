@@ -80,3 +80,11 @@ func (m *stepModel) unexpectedChanges() string {
 	}
 	return strings.Join(append(parts, m.trouble.Faults...), i18n.Comma.In(m.common.Lang))
 }
+
+// isDisturbed reports whether the lab has changed between two steps. The set-up must then wait, since it would take the
+// changes for normal.
+func (m *stepModel) isDisturbed() bool {
+	m.trouble = m.run.session.Trouble()
+	m.trouble.Unmet = nil
+	return !m.trouble.None()
+}

@@ -49,6 +49,9 @@ func (m *stepModel) stepOnScreen(w transcript.Window) int {
 // titleLine returns the line between the stage and the transcript. It names the step, and counts its checks.
 func (m *Model) titleLine(w transcript.Window) string {
 	t, index := m.common.Theme, m.step.stepOnScreen(w)
+	if w.ShowsEnd() {
+		index = m.step.index
+	}
 	title := m.step.titleOf(index).In(m.common.Lang)
 	if !m.step.ex.Free {
 		title = m.step.numbered(index, title)
@@ -88,7 +91,7 @@ func (m *Model) offerLines() (lines []string) {
 	}
 	width := m.console.GhostWidth(m.textWidth()) - 2
 	for _, c := range m.step.offered() {
-		wrapped := widget.WrapStyled(m.common.Theme.Faint, assertions.ShortenIDs(c.Input()), width)
+		wrapped := widget.WrapStyled(m.common.Theme.Faint, assertions.ShortenIDs(m.console.InputFor(c)), width)
 		lines = slices.Concat(lines, wrapped[:1], widget.Indent("  ", wrapped[1:]))
 	}
 	return truncateLines(lines, max(1, m.layout().talk.h/2))
@@ -114,7 +117,7 @@ func (m *Model) promptLines(w transcript.Window) []string {
 		hint(i18n.TypeItHint.In(lang))
 	case hasSuggestion:
 		room := m.console.GhostWidth(m.textWidth()) - 2
-		hint(widget.Truncate(fmt.Sprintf(i18n.TryHint.In(lang), suggestion.Input()), room))
+		hint(widget.Truncate(fmt.Sprintf(i18n.TryHint.In(lang), m.console.InputFor(suggestion)), room))
 	case m.step.phase == phasePlayground || m.step.isInProgress() && m.step.solutionHidden():
 		hint(i18n.ConsolePlaceholder.In(lang))
 	}
@@ -123,7 +126,8 @@ func (m *Model) promptLines(w transcript.Window) []string {
 
 // statusOrPrompt returns the one line that is left while something covers the transcript.
 func (m *Model) statusOrPrompt(w transcript.Window) string {
-	if len(m.statusLines()) > 0 && m.console.Empty() {
+	isOffering := m.notice.text == "" && m.enterAction(w) == enterAcceptsOffer
+	if len(m.statusLines()) > 0 && m.console.Empty() && !isOffering {
 		return m.statusLine()
 	}
 	return " " + m.promptLines(w)[0]

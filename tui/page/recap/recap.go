@@ -69,7 +69,7 @@ func (m *Model) Update(key tea.KeyMsg) tea.Cmd {
 	case m.onward == nil || m.quiz != nil:
 	case key.String() == playgroundKey:
 		return page.Send(m.onward.Playground)
-	case key.String() == nextKey:
+	case key.String() == nextKey, action == page.PrimaryAction && m.leadsOn():
 		return page.Send(m.onward.Next)
 	}
 	switch action {
@@ -83,6 +83,13 @@ func (m *Model) Update(key tea.KeyMsg) tea.Cmd {
 		m.move(action)
 	}
 	return nil
+}
+
+// leadsOn reports whether the page is read to its end, and enter goes to what comes next.
+func (m *Model) leadsOn() bool {
+	w, h := m.box().InnerSize()
+	isLastPart := m.tab == nextLessonsTab || m.tab == incidentTab && len(m.suggestions) == 0
+	return m.onward != nil && isLastPart && m.scrollOffset+h >= len(m.lines(w))
 }
 
 // move scrolls, or turns to another part. Enter reads on through the whole page.

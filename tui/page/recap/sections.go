@@ -49,13 +49,17 @@ func (m *Model) sections(part int) []section {
 
 // scoreLine says how many lessons are finished and how many predictions were right.
 func (m *Model) scoreLine() string {
-	finished, predicted := 0, 0
+	finished, predicted, passed, steps := 0, 0, 0, 0
 	for _, l := range m.lessons {
+		passed, steps = passed+len(l.passedSteps), steps+len(l.Steps)
 		if predicted += len(l.predictions); l.finished {
 			finished++
 		}
 	}
 	text := fmt.Sprintf(i18n.LessonsDone.For(len(m.lessons)).In(m.common.Lang), finished, len(m.lessons))
+	if m.onward != nil { // a document takes only parts of lessons
+		text = fmt.Sprintf(i18n.RecapStepsDone.In(m.common.Lang), passed, steps)
+	}
 	if predicted > 0 {
 		text += " · " + fmt.Sprintf(i18n.RecapScore.For(predicted).In(m.common.Lang), predicted-len(wrongPredictions(m.lessons...)), predicted)
 	}

@@ -112,6 +112,13 @@ func (m *Model) footer(atEnd bool) string {
 	if m.tab == nextLessonsTab && atEnd && len(m.suggestions) > 0 {
 		primary = widget.KeyHint(strings.TrimSuffix(fmt.Sprintf("1-%d", len(m.suggestions)), "-1"), i18n.RecapOpen.In(lang))
 	}
+	if m.leadsOn() {
+		goOn := k.FooterHint(lang, page.PrimaryAction, i18n.RecapGoOn.In(lang))
+		if len(m.suggestions) > 0 {
+			return c.Footer(goOn, primary, k.FooterHint(lang, page.SaveRecap, ""), back, k.FooterHint(lang, page.ShowHelp, ""))
+		}
+		primary = goOn
+	}
 	return c.Footer(primary, k.FooterHint(lang, page.SaveRecap, ""), k.FooterHint(lang, page.RetryQuestions, ""), back,
 		widget.KeyHint("←→", i18n.RecapSwitchTab.In(lang)), widget.KeyHint("↑↓", i18n.ScrollKeys.In(lang)), langKey, k.FooterHint(lang, page.ShowHelp, ""))
 }
