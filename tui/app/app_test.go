@@ -147,7 +147,7 @@ func TestScreens(t *testing.T) {
 			{"menu-help-zh", []tea.KeyMsg{runesKey("L"), runesKey("?")}},
 			{"lesson", []tea.KeyMsg{enter}},
 			{"lesson-help", []tea.KeyMsg{enter, runesKey("?")}},
-			{"lesson-zh", []tea.KeyMsg{enter, runesKey("L")}},
+			{"lesson-zh", []tea.KeyMsg{enter, runesKey("/L")}},
 		} {
 			_, m := newFakeApp()
 			sendMsg(m, tea.WindowSizeMsg{Width: size[0], Height: size[1]})
@@ -233,7 +233,6 @@ func TestPasteIsTextOnly(t *testing.T) {
 	w, m := newFakeApp()
 	sendMsg(m, tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune("qqq"), Paste: true})
 	sendMsg(m, enter)
-	sendMsg(m, runesKey("c"))
 	sendMsg(m, tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune("SET k q"), Paste: true})
 	if !strings.Contains(m.View(), "SET k q") || w.sessions[0].CloseCount() != 0 {
 		t.Errorf("the paste is not on the prompt:\n%s", m.View())
@@ -258,7 +257,10 @@ func TestQuittingTearsTheLabDown(t *testing.T) {
 			sendMsg(m, tea.WindowSizeMsg{Width: 9, Height: 9})
 			return sendMsg(m, tea.KeyMsg{Type: tea.KeyCtrlC})
 		},
-		"back, then q": func(m *Model) bool { sendMsg(m, runesKey("q")); return sendMsg(m, runesKey("q")) },
+		"back, then q": func(m *Model) bool {
+			sendMsg(m, runesKey("q"))
+			return !sendMsg(m, enter) && sendMsg(m, runesKey("q"))
+		},
 	} {
 		w, m := newFakeApp()
 		sendMsg(m, enter)
@@ -355,11 +357,12 @@ func TestAsksForTheModeOnce(t *testing.T) {
 	m := New(cfg)
 	m.common.WrapWaitingCmd = func(tea.Cmd) tea.Cmd { return nil }
 	sendMsg(m, runesKey("L"))
-	if sendMsg(m, enter); len(w.sessions) != 0 || !strings.Contains(m.View(), "命令由谁来输入") {
-		t.Fatalf("%d labs, and\n%s\nwant w.sessions empty, the screen to contain %q", len(w.sessions), m.View(), "命令由谁来输入")
+	const question = "你想怎样发送命令"
+	if sendMsg(m, enter); len(w.sessions) != 0 || !strings.Contains(m.View(), question) {
+		t.Fatalf("%d labs, and\n%s\nwant no lab, and %q", len(w.sessions), m.View(), question)
 	}
 	sendMsg(m, enter)
-	sendMsg(m, runesKey("q"))
+	sendMsg(m, runesKey("/q"))
 	sendMsg(m, enter)
 	if fmt.Sprint(w.modes) != "[do do]" || fmt.Sprint(w.store.settings[:2]) != "[zh  zh do]" {
 		t.Errorf("modes %v, settings %q; want fmt.Sprint(w.modes) = %q, fmt.Sprint(w.store.settings[:2]) = %q",
@@ -405,10 +408,10 @@ func TestWholeProgramInWatchMode(t *testing.T) {
 	tm := startProgram(t, w.config(), 80, 24)
 	waitForText(t, tm, "One node")
 	tm.Send(enter)
-	waitForText(t, tm, "run step")
+	waitForText(t, tm, "[enter] send")
 	tm.Send(enter)
 	waitForText(t, tm, "Lesson complete")
-	tm.Send(runesKey("L"))
+	tm.Type("/L")
 	waitForText(t, tm, "本课完成")
 	tm.Send(tea.KeyMsg{Type: tea.KeyCtrlC}) // out of the lesson
 	tm.Send(tea.KeyMsg{Type: tea.KeyCtrlC})
@@ -426,17 +429,18 @@ func TestWholeProgramInDoMode(t *testing.T) {
 	tm.Send(runesKey("m"))
 	waitForText(t, tm, "mode: do")
 	tm.Send(enter)
-	waitForText(t, tm, "Your turn")
-	tm.Send(runesKey("f"))
+	waitForText(t, tm, "tab fills it in")
+	tm.Type("/f")
 	waitForText(t, tm, "[enter] select")
 	tm.Send(tea.KeyMsg{Type: tea.KeyEsc})
-	tm.Send(runesKey("c"))
 	tm.Type("@lab heal")
 	tm.Send(enter)
-	waitForText(t, tm, "> @lab heal")
-	tm.Send(enter) // enter on an empty line runs the checks
+	waitForText(t, tm, "OK")
+	tm.Type("SET k v")
+	tm.Send(enter) // the checks run after the step's last line
 	waitForText(t, tm, "Lesson complete")
-	tm.Send(runesKey("q")) // the console has lost the focus, so q is a key
+	tm.Type("q")
+	tm.Send(enter)
 	waitForText(t, tm, "1/2 lessons done")
 	tm.Send(runesKey("q"))
 	tm.WaitFinished(t, teatest.WithFinalTimeout(waitTimeout))

@@ -9,7 +9,7 @@ import (
 	"redislab/tui/state"
 )
 
-// The path resumes at a step, lets the learner type, skips finished lessons and ends one key from the claims.
+// The path resumes at a step, offers its lines, skips finished lessons and ends one key from the claims.
 func TestBuildPath(t *testing.T) {
 	dir, path := t.TempDir(), exercises.BuildPath().Lessons
 	recordFinishedLesson(t, dir, path[0], false)
@@ -24,8 +24,8 @@ func TestBuildPath(t *testing.T) {
 		t.Errorf("resumed at step %d, want 1", s.Status().Step)
 	}
 	for _, ex := range slices.Concat(path[1:2], path[3:]) {
-		if got, mode := s.Status().Lesson.ID, s.modes[len(s.modes)-1]; got != ex.ID || mode != kit.Do {
-			t.Fatalf("%q is open in mode %s, want %q in mode do", got, mode, ex.ID)
+		if got, mode := s.Status().Lesson.ID, s.modes[len(s.modes)-1]; got != ex.ID || mode != kit.Watch {
+			t.Fatalf("%q is open in mode %s, want %q in mode watch", got, mode, ex.ID)
 		}
 		s.finishLesson()
 	}

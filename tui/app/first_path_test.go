@@ -84,11 +84,22 @@ func (s *appDriver) wantText(texts ...string) {
 	}
 }
 
-// finishLesson presses enter until the open lesson has given way to the next page.
+func (s *appDriver) shows(text string) bool { return strings.Contains(s.View(), text) }
+
+// goOn presses the footer's main key. It answers a question with the first choice.
+func (s *appDriver) goOn() {
+	if s.shows("[1-") {
+		s.press("1")
+		return
+	}
+	s.press("enter")
+}
+
+// finishLesson goes on until the open lesson has given way to the next page.
 func (s *appDriver) finishLesson() {
 	s.t.Helper()
 	for open, n := s.lesson, 0; s.lesson == open; n++ {
-		if s.press("enter"); n > 50 {
+		if s.goOn(); n > 200 {
 			s.t.Fatalf("the lesson does not end:\n%s", s.View())
 		}
 	}
@@ -132,8 +143,9 @@ func TestSceneOpensFromStartScreen(t *testing.T) {
 		if strings.Contains(s.View(), "Welcome back") {
 			t.Errorf("a scene greets a returning learner:\n%s\nwant it not to contain %q", s.View(), "Welcome back")
 		}
-		s.press("m m m")
+		s.press("/m /m /m")
 		s.finishLesson()
+		s.press("q") // closes the recap
 		s.wantText(i18n.MenuScenesTitle.In(s.common.Lang))
 		if got, want := s.diskStore.Settings(), (state.Settings{Lang: "en", Mode: mode}); got != want {
 			t.Errorf("settings = %+v, want %+v", got, want)
@@ -151,7 +163,7 @@ func TestLaunchLeadsBackToTheStart(t *testing.T) {
 		if ex := s.Status().Lesson; !ex.Free || len(ex.Topology().Nodes) != nodes {
 			t.Errorf("%s opens %q, want a playground of %d nodes", key, ex.ID, nodes)
 		}
-		s.press("q y")
+		s.press("q enter y")
 		s.wantText(i18n.MenuLaunchTitle.In(s.common.Lang))
 	}
 }
@@ -323,7 +335,7 @@ func TestMissedQuestionsAreAskedAgain(t *testing.T) {
 func TestSummaryHasTheValuesOfTheRun(t *testing.T) {
 	dir := t.TempDir()
 	var s *appDriver
-	for _, keys := range []string{"p 2 enter enter", "p w"} {
+	for _, keys := range []string{"p 2 enter", "p w"} {
 		s = newAppDriver(t, dir)
 		s.cfg.Chapters[0].Lessons, s.common.MustAskMode = []kit.Exercise{lessonWithQuestion("a/path")}, false
 		s.cfg.OpenSession = func(ex kit.Exercise, _ kit.Mode, _ i18n.Lang) (lesson.Session, error) {

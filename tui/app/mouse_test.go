@@ -34,7 +34,7 @@ func TestMouseOpensEntriesAndLessons(t *testing.T) {
 		if s.click(title); s.lesson == nil || s.lesson.LessonID() != "sentinel/old-master" {
 			t.Fatalf("the second click didn't open sentinel/old-master:\n%s", s.View())
 		}
-		s.press("f")
+		s.press("/f")
 		kill, _ := lab.LookupCommand("kill")
 		s.click(kill.Menu.Note.In(lang))
 		s.click(i18n.MasterMark.In(lang))

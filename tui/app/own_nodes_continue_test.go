@@ -82,13 +82,13 @@ func TestABreakInThePromotionReturnsToItsStart(t *testing.T) {
 				t.Fatal("node-1 is down, want it up as at the step's start")
 			}
 
-			b.press("r")
+			b.press("/r")
 			b.pick("undo")
-			b.enterUntil("restarted during the promotion")
+			b.goOnUntil("restarted during the promotion")
 			b.wantKeys("a")
-			b.press("r enter")
+			b.press("/r enter")
 			b.passStep()
-			b.enterUntil("What happened: a partial resync")
+			b.goOnUntil("The answer: a partial resync")
 			b.leave()
 			b = b.continueOn(backend)
 			b.wantText("as you left them")

@@ -64,13 +64,13 @@ func (l *randomLearner) act(newKey string) {
 	l.t.Logf("terminal %d, step %d, keys %q: %s", terminal, b.Status().Step, before, action)
 	switch action {
 	case "pass":
-		if b.shows("P playground") { // the lab is finished
+		if b.shows(finishedHint) {
 			return
 		}
 		b.passStep()
 		l.leftKeys = nil
 	case "go back":
-		b.press("r")
+		b.press("/r")
 		for b.shows("esc cancel") {
 			pressDown(b, l.rand.IntN(5))
 			b.press("enter")
@@ -157,7 +157,7 @@ func (l *randomLearner) visitAll() {
 	all := b.history.List()
 	b.takeSection(1)
 	for _, c := range all {
-		b.press("r")
+		b.press("/r")
 		b.pick("any checkpoint")
 		pressDown(b, slices.IndexFunc(b.history.List(), func(o kept.Checkpoint) bool { return o.ID == c.ID }))
 		b.press("enter")

@@ -51,7 +51,11 @@ func must(t *testing.T, err error) {
 	}
 }
 
-func (b *builder) shows(text string) bool { return strings.Contains(b.View(), text) }
+// What the footer says while a step's line waits at the prompt, and once the lab is finished.
+const (
+	offerHint    = "[enter] send"
+	finishedHint = "/P playground"
+)
 
 // takeSection opens section 2.n of the first document.
 func (b *builder) takeSection(n int) {
@@ -62,21 +66,21 @@ func (b *builder) takeSection(n int) {
 	}
 }
 
-func (b *builder) enterUntil(text string) {
+func (b *builder) goOnUntil(text string) {
 	b.t.Helper()
 	for presses := 0; !b.shows(text); presses++ {
 		if presses == 10 {
 			b.t.Fatalf("enter doesn't lead to %q:\n%s", text, b.View())
 		}
-		b.press("enter")
+		b.goOn()
 	}
 }
 
 // passStep goes to the learner's next turn, and has the lab solve it.
 func (b *builder) passStep() {
 	b.t.Helper()
-	b.enterUntil("s solve for me")
-	b.press("s s")
+	b.goOnUntil(offerHint)
+	b.press("/s s")
 }
 
 // pick chooses the line of the open menu that has a text.
@@ -95,7 +99,7 @@ func (b *builder) pick(text string) {
 }
 
 func (b *builder) leave() {
-	b.press("q")
+	b.press("q enter")
 	if b.shows("Leave?") {
 		b.press("y")
 	}
@@ -160,7 +164,7 @@ func inSecondStep(t *testing.T, backend string, test func(*testing.T, *builder))
 		b.takeSection(2)
 		b.write("a")
 		b.passStep()
-		b.enterUntil("s solve for me")
+		b.goOnUntil(offerHint)
 		b.write("b")
 		test(t, b)
 	})
@@ -168,15 +172,15 @@ func inSecondStep(t *testing.T, backend string, test func(*testing.T, *builder))
 
 func TestGoingBackCanBeUndone(t *testing.T) {
 	inSecondStep(t, "inproc", func(t *testing.T, b *builder) {
-		b.press("r enter")
-		b.wantKeys("a", "Press r to undo")
-		b.press("r 2")
+		b.press("/r enter")
+		b.wantKeys("a", "Press /r to undo")
+		b.press("/r 2")
 		b.wantKeys("a b")
-		b.press("r 3 2")
+		b.press("/r 3 2")
 		b.wantKeys("", "› 2.2")
 		b.leave()
 		b = newBuilder(t, b.dir, "inproc")
-		b.press("c r 2")
+		b.press("c /r 2")
 		b.wantKeys("a b", "› 2.3")
 	})
 }
@@ -205,14 +209,14 @@ func TestAFailedSaveLetsTheLearnerChoose(t *testing.T) {
 		repair := b.breakDisk()
 		b.passStep()
 		b.wantText("were not saved")
-		b.enterUntil("Your nodes still run")
+		b.goOnUntil("Your nodes still run")
 		b.pick("go on without")
 		ctrlC := tea.KeyMsg{Type: tea.KeyCtrlC}
 		quit := func() {
 			sendMsg(b.Model, ctrlC)
 			sendMsg(b.Model, ctrlC)
 		}
-		for _, end := range []func(){b.leave, quit, func() { b.press("r enter") }} {
+		for _, end := range []func(){b.leave, quit, func() { b.press("/r enter") }} {
 			end()
 			b.wantKeys("a b", "Your nodes still run")
 			b.pick("stay here")
@@ -244,9 +248,9 @@ func TestADamagedCheckpointLeadsToAnEarlierOne(t *testing.T) {
 		must(t, os.WriteFile(file, damaged, 0o600))
 		b.press("enter enter")
 		b.wantText("is damaged", "try again")
-		b.press("r enter")
+		b.press("/r enter")
 		b.wantKeys("a")
-		b.press("r 2")
+		b.press("/r 2")
 		b.wantText("is damaged")
 		must(t, os.WriteFile(file, whole, 0o600))
 		b.press("enter")
@@ -263,14 +267,14 @@ func TestAFinishedLabOpensInThePlayground(t *testing.T) {
 		b.passStep()
 		b.crash()
 		b = newBuilder(t, b.dir, "inproc")
-		b.press("c P")
+		b.press("c /P")
 		b.wantKeys("a b", "Your own nodes")
 		must(t, b.session.Lab().Do(t.Context(), "wait 2s"))
 		if b.session.Lab().WriteLoad().Done == 0 {
 			t.Error("the program has written nothing, want writes")
 		}
 		b.write("c")
-		b.press("r enter")
+		b.press("/r enter")
 		b.wantKeys("a b")
 		b.write("d")
 		b.leave()
@@ -285,10 +289,10 @@ func TestOtherBackendsSaveOnLeaving(t *testing.T) {
 		if len(all) != 0 {
 			t.Errorf("checkpoints = %v, want none yet", all)
 		}
-		b.press("r")
+		b.press("/r")
 		b.pick("new nodes, without your keys")
 		b.wantKeys("", "These are new nodes")
-		b.press("r 2")
+		b.press("/r 2")
 		b.leave()
 		b.press("enter")
 		b.wantKeys("a b", "as you left them")
@@ -341,7 +345,7 @@ func TestSkippingAsksFirstAndCanBeUndone(t *testing.T) {
 		b.leave()
 		b.takeSection(4)
 		b.write("c")
-		b.press("r")
+		b.press("/r")
 		b.pick("undo")
 		b.wantKeys("a b", "› 2.3")
 	})
@@ -351,10 +355,10 @@ func TestKeysWrittenAfterAPassSurviveTheNextStep(t *testing.T) {
 	inSecondStep(t, "inproc", func(t *testing.T, b *builder) {
 		b.passStep()
 		b.write("c")
-		b.enterUntil("s solve for me")
+		b.goOnUntil(offerHint)
 		b.crash()
 		b = newBuilder(t, b.dir, "inproc")
-		b.press("c r enter")
+		b.press("c /r enter")
 		b.wantKeys("a b c")
 	})
 }
@@ -363,7 +367,7 @@ func TestAnUnknownPasswordIsExplained(t *testing.T) {
 	inSecondStep(t, "inproc", func(t *testing.T, b *builder) {
 		must(t, b.session.Lab().Do(t.Context(), "redis-cli -p node-3 config set requirepass secret"))
 		b.leave()
-		b.enterUntil("don't know your password")
+		b.goOnUntil("don't know your password")
 		b.wantKeys("a b", "? NOAUTH")
 		if b.shows("╳") {
 			t.Errorf("a link is drawn as down, want it unknown:\n%s", b.View())
@@ -374,13 +378,13 @@ func TestAnUnknownPasswordIsExplained(t *testing.T) {
 func TestARepairWarnsAndCanBeUndone(t *testing.T) {
 	inSecondStep(t, "inproc", func(t *testing.T, b *builder) {
 		must(t, b.session.Lab().Do(t.Context(), "kill node-1"))
-		b.enterUntil("Repair that first")
-		b.wantText("hadn't saved")
+		b.goOnUntil("node-1 isn't running")
+		b.wantText("hadn't saved", "redis-server node-1/redis.conf", offerHint)
 		for _, line := range []string{"restart node-1", "wait 10s"} {
 			must(t, b.session.Lab().Do(t.Context(), line))
 		}
 		b.wantKeys("")
-		b.press("r")
+		b.press("/r")
 		b.pick("any checkpoint")
 		b.pick("repair offered")
 		b.wantKeys("a b")

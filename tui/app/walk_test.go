@@ -4,8 +4,6 @@ import (
 	"slices"
 	"testing"
 
-	tea "github.com/charmbracelet/bubbletea"
-
 	"redislab/exercises"
 	"redislab/exercises/documents"
 	"redislab/exercises/kit"
@@ -13,7 +11,7 @@ import (
 	"redislab/lab"
 )
 
-// Enter alone leads through every section of a document, in order.
+// Enter and answers alone lead through every section of a document, in order.
 func TestWalkThroughADocument(t *testing.T) {
 	s, d := newAppDriver(t, t.TempDir()), walkthrough.Routes()[0]
 	s.press("b 1 enter")
@@ -21,7 +19,7 @@ func TestWalkThroughADocument(t *testing.T) {
 	for presses := 0; s.lesson != nil && presses < 1000; presses++ {
 		section, _, _ := s.common.Walk.SectionOf(s.lesson.Status().Step)
 		sections = append(sections, section.Number)
-		s.press("enter")
+		s.goOn()
 	}
 	var want []string
 	for _, section := range d.Sections {
@@ -30,9 +28,10 @@ func TestWalkThroughADocument(t *testing.T) {
 	if got := slices.Compact(sections); !slices.Equal(got, want) {
 		t.Errorf("sections = %v, want %v", got, want)
 	}
-	if slices.ContainsFunc(s.modes, func(m kit.Mode) bool { return m != kit.Do }) {
-		t.Errorf("modes = %v, want only do", s.modes)
+	if slices.ContainsFunc(s.modes, func(m kit.Mode) bool { return m != kit.Watch }) {
+		t.Errorf("modes = %v, want only watch", s.modes)
 	}
+	s.press("q") // closes the recap
 	s.wantText("last section")
 	s.press("q")
 	s.wantText("15/15")
@@ -45,7 +44,7 @@ func TestADocumentGoesOnWhereItWasLeft(t *testing.T) {
 	}
 	s.press("b 2 enter")
 	s.wantText("3.2 Create the cluster", "step 1/1")
-	s.press("q y")
+	s.press("q enter y")
 	s.wantText("▸ ○ 3.2")
 }
 
@@ -67,9 +66,9 @@ func TestTheTourGoesOnWhereItWasLeft(t *testing.T) {
 	if err := s.diskStore.Pass(exercises.TourID, "watch", "slot"); err != nil {
 		t.Fatal(err)
 	}
-	s.press("4 s q")
+	s.press("4 s q enter")
 	s.wantText("step 2/6", "continue at this step")
-	s.press("y 2 q") // a scene always begins at its own step
+	s.press("y 2 q enter") // a scene always begins at its own step
 	s.wantText("step 3/6", "Leave? The lab stops.")
 }
 
@@ -77,9 +76,9 @@ func TestLeavingAPassedSectionSelectsTheNext(t *testing.T) {
 	s := newAppDriver(t, t.TempDir())
 	s.press("b 1 enter")
 	for presses := 0; !s.lessonList.HasPassed(documents.ReplicasID, "start") && presses < 100; presses++ {
-		s.press("enter")
+		s.goOn()
 	}
-	s.press("q y")
+	s.press("q enter y")
 	s.wantText("▸ ○ 2.2")
 }
 
@@ -90,8 +89,8 @@ func TestAStepHasOneNumber(t *testing.T) {
 	if got := s.Status(); got.Section.Number != "2" || got.StepInSection != 0 {
 		t.Errorf("a teacher sees section %s, index %d, want section 2, index 0", got.Section.Number, got.StepInSection)
 	}
-	sendMsg(s.Model, tea.KeyMsg{Type: tea.KeyLeft})
-	s.wantText("1 › 3. The replicas reconnect", "to step 1")
+	s.press("/[")
+	s.wantText("1 › 3. The replicas reconnect", "step 1/3", "Promote and re-point")
 }
 
 func TestBorrowedStepsCountForTheirLessons(t *testing.T) {
@@ -102,7 +101,7 @@ func TestBorrowedStepsCountForTheirLessons(t *testing.T) {
 	s.press("b 4 j j enter")
 	s.wantText("step 2/3", "2. Add a sentinel")
 	for presses := 0; !s.lessonList.Finished("sentinel/o-down") && presses < 100; presses++ {
-		s.press("enter")
+		s.goOn()
 	}
 	if len(s.diskStore.Attempts("sentinel/o-down")) == 0 || !s.lessonList.Finished("sentinel/o-down") {
 		t.Error("the route took both steps of sentinel/o-down, but that lesson lacks their records")
