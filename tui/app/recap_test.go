@@ -92,9 +92,18 @@ func TestTheTourEndsInTheRecap(t *testing.T) {
 	s.wantText(i18n.MenuScenesTitle.En)
 }
 
+func TestEnterLeadsOutOfTheRecap(t *testing.T) {
+	s := afterTour(t)
+	for presses := 0; presses < 20 && !s.shows("[enter] go on"); presses++ {
+		s.press("enter")
+	}
+	s.press("enter")
+	s.wantText("Sections", walkthrough.Routes()[0].Title.En)
+}
+
 func TestEachDocumentEndsInTheRecap(t *testing.T) {
 	routes := walkthrough.Routes()
-	playgrounds := []string{"cluster", "cluster", "cluster", "cluster", "cluster"} // like the last lesson of each
+	playgrounds := []string{"cluster", "cluster", "replicas", "cluster", "cluster"} // like the longest lesson of each
 	if len(routes) != len(playgrounds) {
 		t.Fatalf("%d documents, want %d", len(routes), len(playgrounds))
 	}

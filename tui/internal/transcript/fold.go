@@ -19,7 +19,8 @@ var (
 	// termPattern matches code in Markdown, and the names of fields such as master_link_status.
 	termPattern = regexp.MustCompile("`[^`\n]{3,}`|[a-z0-9]+(_[a-z0-9]+)+")
 	// verdictPattern matches the lines that matter in any step.
-	verdictPattern = regexp.MustCompile(`^(\[(OK|ERR|WARNING)\]|\*\*\*|\(error\)|role:|cluster_state:)|,fail\b`)
+	verdictPattern = regexp.MustCompile(
+		`^(\[(OK|ERR|WARNING)\]|\*\*\*|\(error\)|role:|cluster_state:)|,fail\b|Ready to accept`)
 	// fieldNamePattern matches a line of an array in which the value may follow on the next line.
 	fieldNamePattern = regexp.MustCompile(`[13579]\) "[a-z-]+"$`)
 )
@@ -74,6 +75,9 @@ func (r reply) relevantLines(n int) (indices []int) {
 	if !r.isOpen {
 		scores := r.scores(n)
 		slices.SortStableFunc(indices, func(a, b int) int { return cmp.Compare(scores[b], scores[a]) })
+		if r.isOutput && slices.Max(scores) > 0 { // a program's other lines make no sense out of their order
+			indices = slices.DeleteFunc(indices, func(i int) bool { return scores[i] == 0 && i < len(r.lines)-1 })
+		}
 	}
 	indices = indices[:min(n, len(indices))]
 	slices.Sort(indices)

@@ -91,7 +91,7 @@ func TestAProgramShowsItsEndAndThenItsVerdict(t *testing.T) {
 	l.Output("3\n4\n")
 	wantWindow(t, l.Window(frame(9)), "… 3 of 5 lines; ctrl+o shows all|2|3|4", false)
 	l.EndOutput()
-	wantWindow(t, l.Window(frame(9)), "[ERR] no|3|4|… 3 of 5 lines; ctrl+o shows all", false)
+	wantWindow(t, l.Window(frame(9)), "[ERR] no|4|… 2 of 5 lines; ctrl+o shows all", false)
 }
 
 func TestMemoryIsBounded(t *testing.T) {

@@ -64,5 +64,5 @@ func TestSuggestionIsTakenAndTickedOff(t *testing.T) {
 	d.press("enter").wantText("Type: @node-1 PING")
 	d.wantCalls("start", "do")
 	d.press("redis-cli -c ping", "enter").wantText("All checks passed", "with tab: @node-2 GET city")
-	d.press("tab", "enter").wantText("with tab: @node-1 INFO replication", "[enter] next step")
+	d.press("tab", "enter").wantText("with tab: INFO replication", "[enter] next step")
 }

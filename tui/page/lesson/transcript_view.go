@@ -49,9 +49,6 @@ func (m *stepModel) stepOnScreen(w transcript.Window) int {
 // titleLine returns the line between the stage and the transcript. It names the step, and counts its checks.
 func (m *Model) titleLine(w transcript.Window) string {
 	t, index := m.common.Theme, m.step.stepOnScreen(w)
-	if w.ShowsEnd() {
-		index = m.step.index
-	}
 	title := m.step.titleOf(index).In(m.common.Lang)
 	if !m.step.ex.Free {
 		title = m.step.numbered(index, title)

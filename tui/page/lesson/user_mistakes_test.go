@@ -33,9 +33,9 @@ func (d *driver) refreshView() *driver { return d.press("PING", "enter") }
 
 // If a node was killed between steps, the next step says so, and enter restores its beginning.
 func TestChangesBetweenStepsAreUndone(t *testing.T) {
-	d := newDriver(t, kit.Watch, kit.En, 80, 24).start().press("2", "enter", "enter")
+	d := newDriver(t, kit.Watch, kit.En, 80, 24).start().press("2", "enter")
 	d.s.StepTrouble = kit.Trouble{Changed: []kit.Change{{Node: "node-3", State: lab.StateKilled}}, Faults: []string{"cut node-1 node-2"}}
-	d.press("/f", "h").wantText("node-3 killed, cut node-1 node-2", "[enter] reset this step")
+	d.press("enter").wantText("node-3 killed, cut node-1 node-2", "[enter] reset this step")
 	d.s.StepTrouble = kit.Trouble{}
 	d.press("enter").wantText("Your own keys and changes are lost")
 	d.press("enter").wantText("step 2/3", "[enter] run step")
