@@ -2,6 +2,7 @@ package console
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -10,6 +11,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/lab/say"
+	"redislab/tui/i18n"
 	"redislab/tui/internal/transcript"
 )
 
@@ -23,8 +25,19 @@ func (m *Model) SetGate(g Gate) { m.gate = g }
 // Waiting returns the lines that were entered and have not begun.
 func (m Model) Waiting() []string { return m.queuedLines }
 
-// DropWaiting forgets these lines.
-func (m *Model) DropWaiting() { m.queuedLines = nil }
+// TakeWaiting removes and returns these lines.
+func (m *Model) TakeWaiting() (lines []string) {
+	lines, m.queuedLines = m.queuedLines, nil
+	return lines
+}
+
+// DropWaiting gives these lines up, and says so. They stay in the history.
+func (m *Model) DropWaiting() {
+	for _, line := range m.TakeWaiting() {
+		m.history.Add(line)
+		m.Print(fmt.Sprintf(i18n.LineNotSent.In(m.texts.Lang), line))
+	}
+}
 
 // Streaming reports whether the console prints messages until it is interrupted.
 func (m Model) Streaming() bool { return m.streaming }

@@ -201,7 +201,7 @@ func (m *Model) Cancel() bool {
 		m.cancel()
 		m.queuedLines = nil
 	case len(m.queuedLines) > 0 && m.Empty():
-		m.queuedLines = nil
+		m.DropWaiting()
 	case len(m.background) > 0 && m.Empty():
 		m.background[len(m.background)-1].cancel()
 	default:

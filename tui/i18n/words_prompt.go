@@ -21,6 +21,7 @@ var (
 		"这台机器最多延迟了 %s，这可能就是原因。请停止其他任务，然后重新开始这一步。")
 	SentElsewhere    = text("(%s has got a %s from another client)", "（%s 收到了另一个客户端发来的 %s）")
 	GoalReached      = text("(your nodes have reached this step's goal another way)", "（你的节点已通过其他方式达到这一步的目标）")
+	LineNotSent      = text("(not sent: %s)", "（未发送：%s）")
 	LetterNeedsSlash = text("Letters go to the prompt. Did you mean /%s (%s)?", "字母会输入到提示符。你是想用 /%s（%s）吗？")
 	ConsoleLeftCLI   = text("(redis-cli has ended)", "（redis-cli 已退出）")
 	StartFailedHint  = text("Press enter to try again, or type q to go back.", "按 enter 重试，或输入 q 返回。")

@@ -1,11 +1,14 @@
 package lesson_test
 
 import (
+	"math/rand/v2"
+	"strings"
 	"testing"
 
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises/kit"
+	"redislab/node/testset"
 )
 
 func TestEnterShowsAnUnseenOutcomeFirst(t *testing.T) {
@@ -43,4 +46,31 @@ func TestEnterPausesAfterSomethingAppears(t *testing.T) {
 	d.press("PING", "enter").wantText("node-1> PING ")
 	d.run(d.m.Update(d.m.EnterPauseOverMsg()))
 	d.press("enter").wantText("step 2/3")
+}
+
+// Whatever is pressed, the page fills the screen, and enter acts only if the footer names it.
+func TestRandomKeysKeepTheFooterTrue(t *testing.T) {
+	keys := strings.Fields("enter enter enter esc esc 1 2 / / / / tab up down left right pgup pgdown ctrl+o ctrl+t PING " +
+		"e v d g p [ ] l a m s c i f h r")
+	for seed := range uint64(testset.SampleSize(1, 40)) {
+		atEachPrompt(t, func(d *driver) {
+			random := rand.New(rand.NewPCG(seed, 0))
+			for i := 0; i < testset.Count(100, 400); i++ {
+				if random.IntN(30) == 0 {
+					d.common.SetSize(80+random.IntN(100), 24+random.IntN(30))
+					d.m.SetSize()
+				}
+				key, calls := keys[random.IntN(len(keys))], d.s.Calls()
+				lines := strings.Split(d.m.View(), "\n")
+				footer := lines[len(lines)-1]
+				if len(lines) != d.common.Height || !strings.Contains(footer, " · ") {
+					d.t.Fatalf("seed %d, key %d: the footer is not on the last row:\n%s", seed, i, d.m.View())
+				}
+				d.pressOnce(key)
+				if key == "enter" && !strings.Contains(footer, "[enter]") {
+					d.wantCalls(calls...)
+				}
+			}
+		})
+	}
 }

@@ -84,6 +84,7 @@ func (m *Model) stepHints() []key.Binding {
 	isStuck := step.phase == phaseFailed || step.inTrouble()
 	isOnOwn := step.isInProgress() && step.mode != kit.Watch
 	searches := step.ex.Searchable && step.phase == phaseLearnersTurn
+	hasOwnRoute := len(step.offered()) > 0 && step.state().offer.sentCount > step.dueLines().doneCount()
 	goBack := i18n.RestartStep
 	if m.run.own.areKept() {
 		goBack, isStuck = i18n.GoBackLabel, isStuck || step.phase == phaseStartFailed
@@ -91,6 +92,7 @@ func (m *Model) stepHints() []key.Binding {
 	return slices.Concat(
 		m.actionHint(step.canPlayOwnNodes(), page.PlayOwnNodes, i18n.PlayOwnNodes),
 		m.actionHint(isOnOwn && step.solutionHidden(), page.AskHint, i18n.AskHint),
+		m.actionHint(hasOwnRoute && step.unmet() == nil, page.CheckNow, i18n.CheckNow),
 		m.actionHint(searches, page.OpenFaultMenu, i18n.FaultsKeyLabel),
 		m.actionHint(searches, page.SearchFaults, i18n.SearchFaults),
 		m.actionHint(isStuck && !step.mustReset(), page.RestartLesson, goBack),

@@ -1,6 +1,7 @@
 package lesson_test
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -15,6 +16,7 @@ import (
 	"redislab/exercises/walkthrough"
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/proc"
 	"redislab/node/testset"
 	"redislab/tui/page"
 )
@@ -119,6 +121,28 @@ func TestTourNeedsFewPageTurns(t *testing.T) {
 					t.Errorf("%d presses only turn a page, want at most %d:\n%s",
 						len(l.turnedPages), c.maxTurns, strings.Join(l.turnedPages, "\n"))
 				}
+			})
+		}
+	}
+}
+
+func TestLessonsCanBeFinishedOnARealServer(t *testing.T) {
+	testset.Release.Only(t)
+	testset.Peer(t, "redis-server")
+	for _, ex := range guidedLessons() {
+		if ex.ID != exercises.TourID && !slices.Contains(ex.Needs, lab.CanRealRedis) {
+			continue
+		}
+		for name, way := range map[string]way{"enter": byEnter, "typing": byTyping} {
+			t.Run(name+"/"+ex.ID, func(t *testing.T) {
+				b, err := proc.Redis()
+				if err != nil {
+					t.Fatal(err)
+				}
+				if err := kit.WrongVersion(ex, b.Capabilities()); err != nil {
+					t.Skip(errors.Join(err, b.Close()))
+				}
+				startLearner(t, ex, nil, habits{name, kit.Watch, always(way), 0, 100, 30, kit.En}, b).finish()
 			})
 		}
 	}

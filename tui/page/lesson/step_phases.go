@@ -75,7 +75,7 @@ func (m *stepModel) submitPrediction(choice int) tea.Cmd {
 func (m *stepModel) runWholeStep() tea.Cmd {
 	m.state().results = nil
 	if m.current().Solvable() { // the lab is about to type them
-		m.console.DropWaiting()
+		m.console.TakeWaiting()
 	}
 	judge := m.judge()
 	return m.startOperation(opRunStep, func(ctx context.Context, s Session) operationDoneMsg {
