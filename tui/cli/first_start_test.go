@@ -23,7 +23,7 @@ import (
 	"redislab/tui/i18n"
 )
 
-// cue is a key, and the text that a newcomer must see before pressing it.
+// cue is a key, and the text that a newcomer must see before pressing it. Without a key, the newcomer only looks.
 type cue struct{ wantText, key string }
 
 // newcomer follows cues, and then only watches until a step is passed and all texts were on the screen.
@@ -36,7 +36,13 @@ type newcomer struct {
 }
 
 // readOn is the cue that a newcomer follows whenever a text goes on.
-var readOn = cue{"[enter] " + i18n.SeeAnswer.In(kit.En), "enter"}
+var readOn = cue{"[enter] " + i18n.ReadOn.In(kit.En), "enter"}
+
+// These cues answer a question with its second choice, and send what the prompt offers.
+var (
+	predict   = cue{"] " + i18n.AnswerKeyLabel.En, "2"}
+	sendOffer = cue{"[enter] " + i18n.SendKeyLabel.En, "enter"}
+)
 
 func (n *newcomer) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	_, cmd := n.Model.Update(msg)
@@ -46,6 +52,10 @@ func (n *newcomer) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 				break
 			}
 			n.cues = slices.Insert(n.cues, 0, readOn)
+		}
+		if n.cues[0].key == "" {
+			n.cues = n.cues[1:]
+			continue
 		}
 		n.keys++
 		key := tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(n.cues[0].key)}
@@ -65,14 +75,13 @@ func (n *newcomer) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	return n, cmd
 }
 
-// From an empty home, the demonstration's failover is three keys away, and each of the cluster's scenes at most six. The keys include a
-// prediction other than the preselected one. A step passes only if its event took place on the nodes.
+// From an empty home, the demonstration's failover is two keys away, and each of the cluster's scenes at most six. The
+// keys include a prediction. A step passes only if its event took place on the nodes.
 func TestNewcomerReachesFirstStep(t *testing.T) {
 	testset.All.Only(t)
 	lang := kit.En
-	predict := []cue{{"[enter] " + i18n.AnswerKeyLabel.In(lang), "2"}, {"▸ 2.", "enter"}}
-	scene := func(label, key string) []cue {
-		return []cue{{i18n.MenuCluster.In(lang), "4"}, {label, key}, predict[0], predict[1], {"[enter] " + i18n.RunStep.In(lang), "enter"}}
+	scene := func(label, key string, offers ...cue) []cue {
+		return append([]cue{{i18n.MenuCluster.In(lang), "4"}, {label, key}, predict}, offers...)
 	}
 	for _, c := range []struct {
 		name, lesson, step string
@@ -80,10 +89,23 @@ func TestNewcomerReachesFirstStep(t *testing.T) {
 		cues               []cue
 		maxKeys            int
 	}{
-		{"a failover", play.Demo().ID, "dies", []string{"✗ killed", "▶promotion"}, append([]cue{{i18n.MenuDemo.In(lang), "enter"}}, predict...), 3},
-		{"hash tags", exercises.TourID, "tags", []string{"▲ 9744  CROSSSLOT", "CRC16(user:48)"}, scene(i18n.SceneHashTags.In(lang), "1"), 6},
-		{"kill a master and the election", exercises.TourID, "kill", []string{"✗ killed", "▶fail?", "votes 1/2", "▶client"}, scene(i18n.SceneKillMaster.In(lang), "2"), 6},
-		{"reshard", exercises.TourID, "reshard", []string{"node-2 → node-1", "slots moved: "}, scene(i18n.SceneReshard.In(lang), "3"), 6},
+		{
+			"a failover", play.Demo().ID, "dies", []string{"✗ killed", "▶promotion"},
+			[]cue{{i18n.MenuDemo.In(lang), "enter"}, predict}, 2,
+		},
+		{
+			"hash tags", exercises.TourID, "tags", []string{"CRC16(user:48)"},
+			scene(i18n.SceneHashTags.In(lang), "1", sendOffer, cue{wantText: "▲ 9744  CROSSSLOT"}, sendOffer), 6,
+		},
+		{
+			"kill a master and the election", exercises.TourID, "kill",
+			[]string{"✗ killed", "▶fail?", "votes 1/2", "▶client"},
+			scene(i18n.SceneKillMaster.In(lang), "2", sendOffer), 6,
+		},
+		{
+			"reshard", exercises.TourID, "reshard", []string{"node-2 → node-1", "slots moved: "},
+			scene(i18n.SceneReshard.In(lang), "3", sendOffer), 6,
+		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			inproc.Bubble(t, func(t *testing.T) {

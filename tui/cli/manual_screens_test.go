@@ -17,7 +17,6 @@ import (
 	"redislab/node/testset"
 	"redislab/tui/app"
 	"redislab/tui/golden"
-	"redislab/tui/i18n"
 	"redislab/tui/page/follow"
 )
 
@@ -64,12 +63,8 @@ func TestManualShowsTour(t *testing.T) {
 		}
 		cfg.Theme, cfg.Mode = golden.PlainTheme(), kit.Watch
 		n := &newcomer{
-			Model: app.New(cfg),
-			cues: []cue{
-				{"[enter] " + i18n.AnswerKeyLabel.In(kit.En), "enter"},
-				{"That was the last page", "enter"},
-				{"[enter] " + i18n.RunStep.In(kit.En), "enter"},
-			},
+			Model:  app.New(cfg),
+			cues:   []cue{predict, sendOffer},
 			unseen: golden.ManualScreen(t, "../README.md", "tour"),
 			passed: func() bool { return true },
 		}

@@ -141,7 +141,7 @@ func (p *terminal) openFirstLesson() {
 	p.press("a")
 	p.waitForMatch("First path")
 	p.press("\r")
-	p.waitForMatch("Who types the commands")
+	p.waitForMatch("Before you begin")
 	p.press("\r")
 }
 

@@ -40,14 +40,14 @@ type displaySettings struct {
 	lang          kit.Lang
 }
 
-// TestPicture films the tour on real nodes: make picture. The film begins with the election.
+// TestPicture films the tour on real nodes: make picture. The film begins with the offer to kill a master.
 func TestPicture(t *testing.T) {
 	if *pictureFile == "" {
 		testset.Release.Only(t)
 		*pictureFile = filepath.Join(t.TempDir(), "screen.svg")
 	}
 	shots := recordLesson(t, exercises.TourID, displaySettings{80, 24, true, kit.En})
-	first := findShots(t, shots, "▶silence")[0]
+	first := findShots(t, shots, "@lab kill ")[0]
 	shots = slices.Concat(shots[first:], shots[findShots(t, shots, " keys ")[0]:first])
 	saveFile(t, *pictureFile, golden.SVG(true, middleIndex(findShots(t, shots, "votes 1/2")), shots...))
 }
@@ -158,12 +158,13 @@ func correctAnswerKeys(t *testing.T, lesson string) (keys []string) {
 const (
 	shotInterval    = 150 * time.Millisecond
 	shotsPerReading = 24   // how long the watcher reads a question or an answer
+	shotsPerCommand = 14   // how long the watcher reads an offered command
 	maxShots        = 1400 // of a lesson that gets stuck
 )
 
 type shotMsg struct{}
 
-// autoViewer is somebody who follows a lesson and presses enter whenever the footer asks for it.
+// autoViewer is somebody who follows a lesson and presses the key that the footer asks for.
 type autoViewer struct {
 	tea.Model
 	lang        i18n.Lang
@@ -185,27 +186,48 @@ func (w *autoViewer) Update(msg tea.Msg) (_ tea.Model, cmd tea.Cmd) {
 		w.Model, cmd = w.Model.Update(msg)
 		return w, cmd
 	}
-	screen, lang := w.Model.View(), w.lang
+	screen := w.Model.View()
 	w.shots = append(w.shots, golden.Shot{Screen: screen, Duration: shotInterval})
-	offers := func(labels ...string) bool {
-		return slices.ContainsFunc(labels, func(l string) bool { return strings.Contains(ansi.Strip(screen), "[enter] "+l+" ") })
+	text := ansi.Strip(screen)
+	shows := func(key string, label kit.Text) bool {
+		return strings.Contains(text, key+label.In(w.lang)+" ")
 	}
-	if w.promptShots++; !offers(i18n.AnswerKeyLabel.In(lang), i18n.RunStep.In(lang), i18n.NextStep.In(lang), i18n.SeeAnswer.In(lang), i18n.NextLesson.In(lang), i18n.DemoWhatNext.In(lang)) {
+	offers := func(labels ...kit.Text) bool {
+		return slices.ContainsFunc(labels, func(label kit.Text) bool { return shows("[enter] ", label) })
+	}
+	asks := shows("] ", i18n.AnswerKeyLabel)
+	sends := offers(i18n.RunStep) || strings.Contains(text, "[enter] "+i18n.SendKeyLabel.In(w.lang)) // one line or more
+	isAtEnd := offers(i18n.NextLesson, i18n.DemoWhatNext)
+	goesOn := isAtEnd || offers(i18n.NextStep, i18n.ReadOn)
+	w.promptShots++
+	if !asks && !sends && !goesOn {
 		w.promptShots = 0
 	}
+	hasRead := w.promptShots >= shotsPerReading || sends && w.promptShots >= shotsPerCommand
 	switch {
 	case len(w.shots) == maxShots:
 		return w, tea.Quit
-	case w.promptShots == shotsPerReading*2/3 && offers(i18n.AnswerKeyLabel.In(lang)) && len(w.answers) > 0:
-		msg, w.answers = tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(w.answers[0])}, w.answers[1:]
-	case w.promptShots == shotsPerReading && offers(i18n.NextLesson.In(lang), i18n.DemoWhatNext.In(lang)):
+	case !hasRead:
+		return w, nextShot()
+	case isAtEnd:
 		w.finished = true
 		return w, tea.Quit
-	case w.promptShots == shotsPerReading || w.promptShots == 3 && offers(i18n.RunStep.In(lang)):
-		msg, w.promptShots = tea.KeyMsg{Type: tea.KeyEnter}, 0
+	case asks:
+		msg = tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(w.nextAnswer())}
 	default:
-		return w, nextShot()
+		msg = tea.KeyMsg{Type: tea.KeyEnter}
 	}
+	w.promptShots = 0
 	w.Model, cmd = w.Model.Update(msg)
 	return w, tea.Batch(cmd, nextShot())
+}
+
+// nextAnswer returns the key for the open question. That is the first choice if the right one isn't known.
+func (w *autoViewer) nextAnswer() string {
+	if len(w.answers) == 0 {
+		return "1"
+	}
+	key := w.answers[0]
+	w.answers = w.answers[1:]
+	return key
 }

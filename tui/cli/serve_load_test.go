@@ -54,8 +54,12 @@ func TestFullClass(t *testing.T) {
 		all.Go(func() { waits[i] = enter(fmt.Sprintf("good%d", i), "watch", lessons[i%len(lessons)]).takeLessons(end) })
 	}
 	ways := map[string][]string{ // the keys that get each student stuck
-		"tries": slices.Repeat([]string{"\r"}, 20), "typos": {"c", "sett k v\r", "ste k v\r", "set k\r"}, "breaks": {"c", "@lab kill node-1\r"},
-		"clock": {"t", "p"}, "dreams": nil, "drops": nil,
+		"tries":  slices.Repeat([]string{"\r"}, 20),
+		"typos":  {"sett k v\r", "ste k v\r", "set k\r"},
+		"breaks": {"@lab kill node-1\r"},
+		"clock":  {"/", "t", "p"},
+		"dreams": nil,
+		"drops":  nil,
 	}
 	for name, keys := range ways {
 		all.Go(func() {
@@ -92,6 +96,9 @@ func TestFullClass(t *testing.T) {
 	t.Log(report)
 }
 
+// goOnKeys are down, which selects an answer if a question is open, and enter.
+const goOnKeys = "\x1b[B\r"
+
 // takeLessons takes lessons like a quick reader. It opens the help now and then, and returns how long that took each time.
 func (s *student) takeLessons(until time.Time) (waits []time.Duration) {
 	for time.Now().Before(until) {
@@ -106,7 +113,7 @@ func (s *student) takeLessons(until time.Time) (waits []time.Duration) {
 		} else {
 			s.t.Log("a key got no answer")
 		}
-		s.press("\r\r") // closes the help, and goes on
+		s.press("\r" + goOnKeys) // the first key closes the help
 	}
 	return waits
 }

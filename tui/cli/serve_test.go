@@ -13,6 +13,7 @@ import (
 	"golang.org/x/crypto/ssh"
 
 	"redislab/node/testset"
+	"redislab/tui/i18n"
 )
 
 // startClass runs redislab serve. It returns the address and the state folder.
@@ -144,11 +145,9 @@ func TestServe(t *testing.T) {
 		s.press("a")
 		s.waitForText("First path")
 		s.press("\r")
-		s.waitForText("Who types the commands")
+		s.waitForText("Before you begin")
 		s.press("\r")
-		s.waitForText("Your turn")
-		s.press("c")
-		s.waitForText("[Console]")
+		s.waitForText(i18n.TypeItHint.En)
 		both = append(both, s)
 	}
 	both[0].press("set who anna\r")

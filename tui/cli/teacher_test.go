@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"redislab/node/testset"
+	"redislab/tui/i18n"
 )
 
 // startTeacherScreen runs redislab serve in a terminal, with a plan. It returns the address and the state folder too.
@@ -39,11 +40,9 @@ func TestTeacherWatchesAndControls(t *testing.T) {
 	t.Parallel()
 	teacher, server, addr, dir := startTeacherScreen(t, "mode do\nsingle/first-node")
 	anna := loginStudent(t, addr, "anna")
-	anna.waitForText("Your turn")
+	anna.waitForText(i18n.TypeItHint.En)
 	anna.press("\r")
 	teacher.waitForMatch(`anna .* 1/3 +1 `)
-	anna.press("c")
-	anna.waitForText("[Console]")
 	for _, typo := range []string{"sett", "ste", "seet"} {
 		anna.press(typo + " k v\r")
 		anna.waitForText("unknown command '" + typo)
