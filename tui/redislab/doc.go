@@ -26,16 +26,15 @@
 // On Windows, the lessons cluster/nodes-file and cluster/own-log need Developer Mode, because they use symbolic links.
 // The lesson versions/upgrade runs only on the lab's own nodes, and versions/two-connections only on a real Redis 8.
 //
-// # The console
+// # The prompt
 //
-// A command that you type or paste anywhere on the page lands in the console. To use a key such as o from there, type it alone and press
-// enter. The command exit ends redis-cli, or leaves the console. A command that you cancel is left out of saved scenarios.
+// The command exit ends redis-cli. A command that you cancel is left out of saved scenarios.
 //
 // Placeholders such as {port:node-1} work anywhere in a line. A pasted prompt such as 127.0.0.1:8002> selects that node. Paths start at the
 // lab's folder, or else at the current node's. redis-7001.conf means the file of the node on port 7001. Options after "redis-server FILE"
 // last for that start only. "kill PID" needs a process ID that only one node has.
 //
-// The console accepts this shell syntax, and refuses all other:
+// The prompt accepts this shell syntax, and refuses all other:
 //
 //	$ ./redis-cli ping  # comment           a prompt sign, a folder before the program, and a comment
 //	COMMAND &                               a final ampersand
@@ -48,7 +47,7 @@
 // # The playground
 //
 // The faults menu offers only what the topology and the backend support. An outage lasts from the first failed write to the next
-// acknowledged one, and is measured for each shard. The key a shows the client's go-redis calls.
+// acknowledged one, and is measured for each shard. /a shows the client's go-redis calls.
 //
 // A saved test leaves out your pauses. It overlaps actions as you did, and keeps the order of states and the winners of elections. It says
 // what it can't repeat. It logs arrays and replies that depend on time, instead of asserting them. Its folder has a copy of the lab from
