@@ -17,7 +17,8 @@ var (
 		"演示完成。用 /T 存为 Go 测试，按 enter 开始学习课程。")
 	LessonDone          = text("Lesson complete.", "本课完成。")
 	LessonDoneWithScore = text("Lesson complete. Right predictions: %d of %d.", "本课完成。预测正确：%d/%d。")
-	MachineWasLate      = text("This machine was up to %s late, which may be the reason. Stop other work, and restart the step.",
+	MachineWasLate      = text(
+		"This machine was up to %s late, which may be the reason. Stop other work, and restart the step.",
 		"这台机器最多延迟了 %s，这可能就是原因。请停止其他任务，然后重新开始这一步。")
 	SentElsewhere    = text("(%s has got a %s from another client)", "（%s 收到了另一个客户端发来的 %s）")
 	GoalReached      = text("(your nodes have reached this step's goal another way)", "（你的节点已通过其他方式达到这一步的目标）")

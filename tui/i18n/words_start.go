@@ -36,17 +36,24 @@ var (
 	MenuChangingIPs       = text("Changing IPs", "会变的 IP")
 	AboutChangingIPs      = text("A node restarts under a new IP, as a pod does. A replaced master rejoins only if you send it `REPLICAOF`. Here too, a master counts as down after 5 s.", "节点像 Pod 一样，重启后换一个 IP。被取代的主节点要执行 `REPLICAOF` 才能重新加入。主节点同样在 5 秒后被判定下线。")
 	MenuClusterTour       = text("The whole story", "完整演练")
-	AboutClusterTour      = text("Follow a key to its slot, use hash tags, kill a master, bring it back, and reshard under load.",
+	AboutClusterTour      = text(
+		"Follow a key to its slot, use hash tags, kill a master, bring it back, and reshard under load.",
 		"从键和槽讲起，然后使用哈希标签、杀死并恢复主节点、在写入的同时重新分片。")
-	MenuFreePlay         = text("Free play", "自由试验")
-	AboutFreePlay        = text("A running cluster, and a program that writes to it. There are no questions: break whatever you like.", "一个运行中的集群，加一个不停写入的程序。没有提问，随意制造故障。")
-	MenuScenesTitle      = text("Jump to a scene", "直接看一个场景")
-	SceneHashTags        = text("Hash tags", "哈希标签")
-	AboutHashTagsScene   = text("See keys land on the slot bar, and how a hash tag puts two of them in the same slot.", "看键如何落到槽上，以及哈希标签如何让两个键落在同一个槽。")
+	MenuFreePlay  = text("Free play", "自由试验")
+	AboutFreePlay = text(
+		"A running cluster, and a program that writes to it. There are no questions: break whatever you like.",
+		"一个运行中的集群，加一个不停写入的程序。没有提问，随意制造故障。")
+	MenuScenesTitle    = text("Jump to a scene", "直接看一个场景")
+	SceneHashTags      = text("Hash tags", "哈希标签")
+	AboutHashTagsScene = text("See keys land on the slot bar, and how a hash tag puts two of them in the same slot.",
+		"看键如何落到槽上，以及哈希标签如何让两个键落在同一个槽。")
 	SceneKillMaster      = text("Kill a master: the election", "杀死主节点，观看选举")
-	AboutKillMasterScene = text("Kill a master and follow the election in slow motion, from the first suspicion to the promotion.", "杀死一个主节点，用慢动作看完整个选举：从怀疑下线，到投票，再到从节点接替。")
-	SceneReshard         = text("Reshard under load", "在线重新分片")
-	AboutReshardScene    = text("Move slots and their keys to another master while a program keeps writing.", "在程序不停写入的同时，把一批槽和其中的键迁移到另一个主节点。")
+	AboutKillMasterScene = text(
+		"Kill a master and follow the election in slow motion, from the first suspicion to the promotion.",
+		"杀死一个主节点，用慢动作看完整个选举：从怀疑下线，到投票，再到从节点接替。")
+	SceneReshard      = text("Reshard under load", "在线重新分片")
+	AboutReshardScene = text("Move slots and their keys to another master while a program keeps writing.",
+		"在程序不停写入的同时，把一批槽和其中的键迁移到另一个主节点。")
 )
 
 // The summary at the end of the path.

@@ -117,7 +117,7 @@ func (m *Model) handleOperationDone(msg operationDoneMsg) tea.Cmd {
 	return m.restartIfNeeded(m.step.handleDone(msg))
 }
 
-// handleView takes the next snapshot. Only here do the view and the events change, so all parts of a frame show the same moment.
+// handleView takes the next snapshot. Only here do the view and the events change, so a frame shows one moment.
 func (m *Model) handleView(msg viewMsg) tea.Cmd {
 	if !m.run.isUp() { // the lab is closing
 		return nil

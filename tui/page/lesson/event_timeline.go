@@ -65,7 +65,8 @@ func (m *eventsModel) eventBody(w, h int) panelBody {
 		}
 		return scrollableBody(lines, h)
 	}
-	return panelBody{lineCount: len(events), visibleRows: h, lineAt: func(i int) string { return widget.Truncate(m.eventLine(events[i], node), w) }}
+	lineAt := func(i int) string { return widget.Truncate(m.eventLine(events[i], node), w) }
+	return panelBody{lineCount: len(events), visibleRows: h, lineAt: lineAt}
 }
 
 // eventDetails returns an event with all its fields, on as many lines as it needs.

@@ -44,7 +44,7 @@ func (m *eventsModel) Update(msg tea.Msg) tea.Cmd {
 	return nil
 }
 
-// View returns the content of the pane for w × h cells.
+// View returns the content of the panel for w × h cells.
 func (m *eventsModel) View(w, h int) panelBody {
 	switch m.panel.view {
 	case failoverLanes:

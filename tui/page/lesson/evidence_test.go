@@ -164,7 +164,7 @@ func (r *lessonReader) wantFirstLine(screen []string) error {
 	return nil
 }
 
-// wantSamePlaces compares the row of the title, and the keys at the end of the footer, with those of the lesson's first screen.
+// wantSamePlaces compares the row of the title, and the keys at the end of the footer, with the first screen.
 func (r *lessonReader) wantSamePlaces(screen []string) error {
 	var rows []int
 	for y, line := range screen {

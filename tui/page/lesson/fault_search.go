@@ -56,5 +56,6 @@ func (m *Model) showSearchResult(r explore.Report) {
 		ex := play.Slowly(m.seen.topologySpec, r.Failure.Scenario)
 		scenario = &ex
 	}
-	m.panel.showText(fmt.Sprintf(i18n.FaultSearchFound.In(lang), r.Tried), strings.Split(strings.Trim(r.Failure.In(lang), "\n"), "\n"), scenario)
+	story := strings.Split(strings.Trim(r.Failure.In(lang), "\n"), "\n")
+	m.panel.showText(fmt.Sprintf(i18n.FaultSearchFound.In(lang), r.Tried), story, scenario)
 }

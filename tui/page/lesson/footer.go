@@ -36,7 +36,9 @@ func (m *Model) footer(w transcript.Window) string {
 	}
 	now, lasting := m.emptyPromptHints(w), []key.Binding{m.hint("/", i18n.MenuKeyLabel), m.hint("?", i18n.HelpKeyLabel)}
 	if action == enterSendsLine {
-		now = []key.Binding{m.hint("tab", i18n.CompleteWordLabel), m.hint("esc", i18n.Cancel), m.hint("ctrl+t", i18n.NextNode)}
+		now = []key.Binding{
+			m.hint("tab", i18n.CompleteWordLabel), m.hint("esc", i18n.Cancel), m.hint("ctrl+t", i18n.NextNode),
+		}
 		lasting = []key.Binding{m.hint("f1", i18n.HelpKeyLabel)}
 	}
 	return widget.TwoPartFooter(c.Theme, slices.Insert(now, 0, primary), lasting, c.Width)

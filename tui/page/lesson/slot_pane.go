@@ -32,7 +32,7 @@ type slotPane struct {
 	pollCount int
 }
 
-// querySlots asks the nodes for what the slot map shows. With poll it repeats this as long as the pane
+// querySlots asks the nodes for what the slot map shows. With poll it repeats this as long as the panel
 // is open.
 func (m *eventsModel) querySlots(fresh, poll bool) tea.Cmd {
 	if !m.run.isUp() || m.panel.view != slotMap {

@@ -216,7 +216,8 @@ func (m *stepModel) toggleMode() tea.Cmd {
 		return nil
 	}
 	m.mode = m.mode.Next()
-	m.notice.say(map[kit.Mode]kit.Text{kit.Watch: i18n.NowWatching, kit.Do: i18n.NowDoing, kit.Goal: i18n.NowGoals}[m.mode])
+	notices := map[kit.Mode]kit.Text{kit.Watch: i18n.NowWatching, kit.Do: i18n.NowDoing, kit.Goal: i18n.NowGoals}
+	m.notice.say(notices[m.mode])
 	if !m.showsGoalOnly() {
 		m.writeProse()
 	}

@@ -64,7 +64,7 @@ func (lines stepLines) reopenFrom(index int) {
 	}
 }
 
-// nextGroup returns the open lines that one key sends. Once a line has started a timeout, the rest of the step races it.
+// nextGroup returns the open lines that one key sends. Once a line has started a timeout, all later ones race it.
 func (lines stepLines) nextGroup(hasAutoFailover bool) stepLines {
 	startsTimeout := func(l stepLine) bool {
 		spec := labSpecOf(l.Cmd)

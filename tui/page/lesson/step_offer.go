@@ -218,7 +218,8 @@ func (m *stepModel) noteReply(msg console.DoneMsg) {
 // reopenDoubtfulLines offers lines again that may not have been sent, or whose roles have changed since.
 func (m *stepModel) reopenDoubtfulLines() {
 	lines, hasRoles := m.state().offer.lines, len(m.current().Roles) > 0
-	i := slices.IndexFunc(lines, func(l stepLine) bool { return l.isInferred || l.isDone && hasRoles && l.doneAs != l.Cmd })
+	isDoubtful := func(l stepLine) bool { return l.isInferred || l.isDone && hasRoles && l.doneAs != l.Cmd }
+	i := slices.IndexFunc(lines, isDoubtful)
 	if i >= 0 {
 		lines.reopenFrom(i)
 	}

@@ -19,7 +19,8 @@ import (
 // stepEntries says where the parts of a step are in the transcript. An ID is 0 until its part is there.
 type stepEntries struct {
 	heading, prose, firstCommand transcript.ID
-	reply                        transcript.ID // the first command of the latest turn whose result the picture doesn't show
+
+	reply transcript.ID // the first command of the latest turn whose result the picture doesn't show
 }
 
 // inBoth returns a text in both languages, so that the transcript can follow a switch.
@@ -137,7 +138,7 @@ func (m *stepModel) refreshProse() {
 	m.log.Set(id, now)
 	subject := []string{now.Text.En}
 	if q := m.current().Question; q != nil {
-		subject = append(subject, q.Text.En, q.Explain.En)
+		subject = append(subject, q.En, q.Explain.En)
 	}
 	for _, c := range m.current().Checks {
 		subject = append(subject, c.Name.En)
