@@ -84,11 +84,28 @@ type addressedLine struct {
 func (m Model) address(in inputLine) addressedLine {
 	rest, isNamed := strings.CutPrefix(in.text, "@")
 	if !isNamed {
-		return addressedLine{at: in.at, text: in.text}
+		return addressedLine{at: in.at, text: m.fromProse(in.text)}
 	}
 	name, text, _ := strings.Cut(rest, " ")
 	at, problem := m.findTarget(name)
-	return addressedLine{at, strings.TrimSpace(text), true, problem}
+	return addressedLine{at, m.fromProse(strings.TrimSpace(text)), true, problem}
+}
+
+// fromProse returns the line for "Kill node-1" or "start node-1", as lessons put it, and any other line as it is.
+// Unlike the lab's restart, the program leaves a running node alone.
+func (m Model) fromProse(line string) string {
+	words := strings.Fields(strings.ToLower(line))
+	switch {
+	case len(words) != 2 || m.addrs()[words[1]] == "":
+		return line
+	case m.isForLab(strings.ToLower(line)):
+		return strings.ToLower(line)
+	case words[0] != "start":
+		return line
+	case strings.HasPrefix(words[1], string(lab.SentinelRole)):
+		return "redis-sentinel " + words[1] + "/sentinel.conf"
+	}
+	return "redis-server " + words[1] + "/redis.conf"
 }
 
 // Resolve returns what a line would send, and to whom. So "@node-2 GET k" and "redis-cli -p 7002 GET k" have the same

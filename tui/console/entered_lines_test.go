@@ -21,6 +21,8 @@ func TestResolve(t *testing.T) {
 		"$ redis-cli -p 7002 GET k": get,
 		"@lab kill node-2":          kill,
 		"kill node-2":               kill,
+		"start node-2":              kit.AtLab("redis-server node-2/redis.conf"),
+		"Kill node-2":               kill,
 		"kill nobody":               kit.At("node-1", "kill nobody"),
 		"wait 1s":                   kit.At("node-1", "wait 1s"), // Redis has this command too
 		"redis-server --version":    kit.AtLab("redis-server --version"),

@@ -12,12 +12,14 @@ var (
 	ConsoleNoNode               = text("there is no node", "没有这个节点")
 	ConsoleSeveralNodes         = text("there is more than one", "不止一个")
 	ConsoleStopped              = text("(stopped)", "（已停止）")
-	ConsoleRedirectsNotFollowed = text("The console doesn't follow redirections. To follow them, type redis-cli -c.", "重定向会原样显示；执行 redis-cli -c 之后会自动跟随。")
-	ConsolePasteTooLong         = text("Nothing was pasted: a line can have at most 65536 characters.", "没有粘贴：一行最多 65536 个字符。")
-	ConsoleLabCommandHint       = text("A command for the lab, not for a node. Type: ", "这是给实验环境的命令，不是给节点的。请输入：")
-	ConsoleFollowsRedirects     = text("The console follows MOVED and ASK now. After redis-cli, you see them again.", "现在自动跟随 MOVED 和 ASK；执行 redis-cli 之后会重新显示。")
-	FollowRedirectsHelp         = text("follow MOVED, ASK", "跟随 MOVED、ASK")
-	ConsolePlaceholder          = text("type a command; ctrl+t: next node", "输入命令；ctrl+t：下一个节点")
+	ConsoleRedirectsNotFollowed = text("The prompt doesn't follow redirections. To follow them, type redis-cli -c.",
+		"重定向会原样显示；执行 redis-cli -c 之后会自动跟随。")
+	ConsolePasteTooLong     = text("Nothing was pasted: a line can have at most 65536 characters.", "没有粘贴：一行最多 65536 个字符。")
+	ConsoleLabCommandHint   = text("A command for the lab, not for a node. Type: ", "这是给实验环境的命令，不是给节点的。请输入：")
+	ConsoleFollowsRedirects = text("The prompt follows MOVED and ASK now. To stop that, type exit.",
+		"现在自动跟随 MOVED 和 ASK；输入 exit 即可停止。")
+	FollowRedirectsHelp = text("follow MOVED, ASK", "跟随 MOVED、ASK")
+	ConsolePlaceholder  = text("type a command; ctrl+t: next node", "输入命令；ctrl+t：下一个节点")
 )
 
 // The faults menu.

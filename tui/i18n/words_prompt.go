@@ -21,7 +21,7 @@ var (
 		"This machine was up to %s late, which may be the reason. Stop other work, and restart the step.",
 		"这台机器最多延迟了 %s，这可能就是原因。请停止其他任务，然后重新开始这一步。")
 	SentElsewhere    = text("(%s has got a %s from another client)", "（%s 收到了另一个客户端发来的 %s）")
-	GoalReached      = text("(your nodes have reached this step's goal another way)", "（你的节点已通过其他方式达到这一步的目标）")
+	GoalReached      = text("(your nodes have reached this step's goal)", "（你的节点已达到这一步的目标）")
 	LineNotSent      = text("(not sent: %s)", "（未发送：%s）")
 	LetterNeedsSlash = text("Letters go to the prompt. Did you mean /%s (%s)?", "字母会输入到提示符。你是想用 /%s（%s）吗？")
 	ConsoleLeftCLI   = text("(redis-cli has ended)", "（redis-cli 已退出）")
@@ -66,6 +66,7 @@ var (
 var (
 	SendLines           = text("send these %d lines", "发送这 %d 条命令")
 	ReadOn              = text("read on", "继续阅读")
+	SeeOutcome          = text("see the outcome", "查看结果")
 	NextBeat            = text("next stage", "下一阶段")
 	BackToTranscript    = text("back to the text", "回到正文")
 	BackToEnd           = text("back to the end", "回到末尾")

@@ -21,6 +21,8 @@ var (
 	// verdictPattern matches the lines that matter in any step.
 	verdictPattern = regexp.MustCompile(
 		`^(\[(OK|ERR|WARNING)\]|\*\*\*|\(error\)|role:|cluster_state:)|,fail\b|Ready to accept`)
+	// nodeDetailPattern matches the bus port and the times in a line of CLUSTER NODES, which ends in the slots.
+	nodeDetailPattern = regexp.MustCompile(`@\d+\S*( \S+ \S+) \d+ \d+ `)
 	// fieldNamePattern matches a line of an array in which the value may follow on the next line.
 	fieldNamePattern = regexp.MustCompile(`[13579]\) "[a-z-]+"$`)
 )
@@ -44,6 +46,9 @@ func (r reply) folded(s Style) (rows []string) {
 			spare = max(spare, 2)
 		}
 		line := assertions.ShortenIDs(widget.Clip(r.lines[i], maxBytesPerCell*s.Width*(1+spare)))
+		if widget.Width(line) > s.Width {
+			line = nodeDetailPattern.ReplaceAllString(line, "…$1 … ")
+		}
 		wrapped := widget.WrapLines(line, s.Width)
 		if len(wrapped) > 1+spare {
 			wrapped = append(wrapped[:spare], widget.Truncate(strings.Join(wrapped[spare:], " "), s.Width))
@@ -75,7 +80,7 @@ func (r reply) relevantLines(n int) (indices []int) {
 	if !r.isOpen {
 		scores := r.scores(n)
 		slices.SortStableFunc(indices, func(a, b int) int { return cmp.Compare(scores[b], scores[a]) })
-		if r.isOutput && slices.Max(scores) > 0 { // a program's other lines make no sense out of their order
+		if r.isOutput && slices.ContainsFunc(r.lines, verdictPattern.MatchString) { // the rest needs its order
 			indices = slices.DeleteFunc(indices, func(i int) bool { return scores[i] == 0 && i < len(r.lines)-1 })
 		}
 	}

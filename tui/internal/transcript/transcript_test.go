@@ -132,3 +132,14 @@ func TestDataCannotControlTheTerminal(t *testing.T) {
 	l.Say(Plain, "\x1b[2J")
 	wantWindow(t, l.Window(frame(9)), "·[2J|·[2J|·[2J|·[2J", false)
 }
+
+func TestFoldedNodesKeepTheirSlots(t *testing.T) {
+	l, f := New(), frame(9)
+	f.Width = 78
+	node := strings.Repeat("a1", 20) + " 127.0.0.1:17003@27003 myself,master - 0 1798871721997 3 connected 10923-16383\n"
+	l.Reply(strings.Repeat(node, 3))
+	const want = "a1a1a1a1… 127.0.0.1:17003… myself,master - … 3 connected 10923-16383"
+	if got := l.Window(f).Lines[0]; got != want {
+		t.Errorf("line = %q, want %q", got, want)
+	}
+}

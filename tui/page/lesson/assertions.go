@@ -27,6 +27,11 @@ func (m *Model) showAssertions() {
 		expected := cmp.Or(m.run.expandPlaceholders(c.Await.In(lang)), name)
 		lines = append(append(lines, ""), results[i].Lines(m.common.Theme, lang, name, expected)...)
 	}
+	if index == m.step.index && m.step.isInProgress() { // before a prediction, they would give the answer away
+		for _, c := range checks[min(len(checks), len(results)):] {
+			lines = append(lines, "", "○ "+m.step.expand(c.Name).In(lang))
+		}
+	}
 	if len(lines) == 0 {
 		m.notice.say(i18n.AssertionsNotYet)
 		return

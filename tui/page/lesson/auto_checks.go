@@ -58,9 +58,7 @@ func (m *stepModel) handlePeekDue(msg peekDueMsg) tea.Cmd {
 	switch {
 	case msg.round != m.checks.round || !m.wantsPeeks() || m.checks.running():
 		return nil
-	case m.run.busy() || m.console.Busy() || !m.trouble.None():
-		return m.schedulePeek()
-	case m.common.IsGuest && m.state().offer.sentCount == 0 && m.unmet() == nil: // a guest has no other client
+	case m.run.busy() || m.console.Busy() || !m.trouble.None() || m.isUntouched():
 		return m.schedulePeek()
 	}
 	s, sentCount, line := m.run.session, m.state().offer.sentCount, m.watchedLine()
@@ -75,12 +73,16 @@ func (m *stepModel) handlePeekDue(msg peekDueMsg) tea.Cmd {
 	return cmd
 }
 
+// isUntouched reports whether the learner can't have done anything since the first peek. A guest has no other client.
+func (m *stepModel) isUntouched() bool {
+	return m.common.IsGuest && m.checks.peekTook > 0 && m.state().offer.sentCount == 0 && m.unmet() == nil
+}
+
 func (m *stepModel) handlePeekDone(msg peekDoneMsg) tea.Cmd {
 	if msg.round != m.checks.round {
 		return nil
 	}
 	m.checks.cancel, m.checks.isPeek, m.checks.peekTook = nil, false, msg.took
-	m.state().holding = msg.holding
 	before := m.unmet()
 	m.updateOffer()
 	if len(m.current().Roles) > 0 {
@@ -97,13 +99,14 @@ func (m *stepModel) handlePeekDone(msg peekDoneMsg) tea.Cmd {
 	offer, allHold := &m.state().offer, msg.holding == len(m.current().Checks)
 	isCurrent := msg.sentCount == offer.sentCount && !m.console.Busy() && m.phase == phaseLearnersTurn
 	if isCurrent {
+		m.noteHolding(msg.holding)
 		m.noteCalls(msg.line, msg.calls)
 	}
 	isDone := allHold && isCurrent && m.hasTakenOtherRoute()
 	if !isDone && !m.checks.userRequested {
 		return m.schedulePeek()
 	}
-	if isDone && len(offer.lines.open()) > 0 && !m.solutionHidden() {
+	if isDone && offer.sentCount == 0 && offer.lines.doneCount() == 0 {
 		m.say(transcript.Quiet, i18n.GoalReached)
 	}
 	return m.startChecks()

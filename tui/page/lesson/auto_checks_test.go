@@ -5,6 +5,7 @@ import (
 
 	"redislab/exercises"
 	"redislab/exercises/documents"
+	"redislab/exercises/kit"
 	"redislab/lab/inproc"
 )
 
@@ -35,5 +36,14 @@ func TestOneEnterTooManyIsNoAnswer(t *testing.T) {
 		r.wantText("[enter] read on")
 		r.press("enter", "enter", "enter").wantText("[1-3] answer")
 		r.press("1").wantText("@node-1 SET foo bar")
+	})
+}
+
+func TestOwnValuesCountIfACheckAcceptsThem(t *testing.T) {
+	inproc.Bubble(t, func(t *testing.T) {
+		r := startLessonReaderIn(t, lessonByID(exercises.TourID), kit.Watch)
+		r.readOn().press("3", "SET foo mine", "enter")
+		r.run(r.m.Update(r.m.PeekDueMsg()))
+		r.wantText("checks 1/2", "@node-3 SET foo bar")
 	})
 }

@@ -105,6 +105,8 @@ func (m *Model) enterLabel(a enterAction) kit.Text {
 		return i18n.GoBackLabel
 	case a == enterChecks && m.step.phase == phaseFailed:
 		return i18n.CheckAgain
+	case a == enterChecks && m.step.onlyLooks():
+		return i18n.SeeOutcome
 	case a == enterFinishes && m.step.ex.Shown:
 		return i18n.DemoWhatNext
 	case a == enterFinishes && m.common.Walk != nil && !m.run.own.areKept():

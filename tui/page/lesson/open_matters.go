@@ -78,9 +78,13 @@ func (m *stepModel) taskLines(s transcript.Style) []string {
 	case m.isInProgress() && m.solutionHidden() && m.unmet() == nil:
 		return transcript.Message{Tone: transcript.Quiet, Text: m.nextHelp()}.Lines(s)
 	}
+	label := i18n.TypeLabel
+	if m.state().offer.looksAround {
+		label = i18n.TryLabel
+	}
 	const maxListed = 3 // so that the replies stay on the screen
 	open := m.visibleLines()
-	return transcript.Offer{Label: i18n.TypeLabel, Commands: open[:min(len(open), maxListed)]}.Lines(s)
+	return transcript.Offer{Label: label, Commands: open[:min(len(open), maxListed)]}.Lines(s)
 }
 
 // maxObservedLines is how many lines to show of what a check saw, which may be a long value.

@@ -1,13 +1,10 @@
 package lesson
 
 import (
-	"regexp"
 	"slices"
-	"strings"
 
 	"redislab/exercises/kit"
 	"redislab/lab"
-	"redislab/node/resp"
 )
 
 // stepLine is a line that a step or a repair asks for.
@@ -15,8 +12,9 @@ type stepLine struct {
 	kit.Cmd
 	isDone     bool
 	doneAs     kit.Cmd // the roles in a line may change afterwards
-	isInferred bool    // it is done according to a counter: see own_client.go
+	isInferred bool    // it counts as done, but wasn't seen as it stands and in its turn
 	wasEarly   bool    // it was sent before its turn
+	isAhead    bool    // and that counts, since its order doesn't matter
 	wasDue     bool    // its nodes were seen in another state than the one that it leads to
 }
 
@@ -41,6 +39,11 @@ func (lines stepLines) commands() (cmds []kit.Cmd) {
 	return cmds
 }
 
+// unsent is like commands, without the lines that were sent ahead.
+func (lines stepLines) unsent() []kit.Cmd {
+	return slices.DeleteFunc(slices.Clone(lines), func(l stepLine) bool { return l.isAhead }).commands()
+}
+
 // open returns the lines that are left.
 func (lines stepLines) open() stepLines { return lines[lines.doneCount():] }
 
@@ -51,10 +54,14 @@ func (lines stepLines) doneCount() (n int) {
 	return n
 }
 
-// finishNext marks the first open line as done.
+// finishNext marks the first open line as done, and any after it that were sent ahead.
 func (lines stepLines) finishNext() {
 	next := &lines.open()[0]
 	next.isDone, next.doneAs = true, next.Cmd
+	if open := lines.open(); len(open) > 0 && open[0].isAhead {
+		open[0].isInferred = true
+		lines.finishNext()
+	}
 }
 
 // reopenFrom marks the line with an index, and all after it, as open.
@@ -137,41 +144,4 @@ func isInEffect(l *lab.Lab, c kit.Cmd) bool {
 		return n == nil || !slices.Contains(states, n.State())
 	}
 	return len(names) > 0 && !slices.ContainsFunc(names, lacksState)
-}
-
-// isSameCommand reports whether two lines do the same, as far as their words tell. Both are as the console resolves
-// them.
-func isSameCommand(a, b kit.Cmd) bool {
-	return a.Node == b.Node && slices.Equal(wordsOf(a), wordsOf(b))
-}
-
-// wordsOf returns a line's words without what people may spell as they like.
-func wordsOf(c kit.Cmd) []string {
-	line := strings.ToLower(c.Line)
-	words, ok := resp.SplitArgs(line)
-	if !ok || c.Node == kit.LabNode {
-		words = strings.Fields(strings.NewReplacer(`"`, "", "'", "").Replace(line))
-	}
-	if len(words) < 3 {
-		return words
-	}
-	switch words[0] {
-	case "slaveof":
-		words[0] = "replicaof"
-	case "cut":
-		slices.Sort(words[1:3])
-	case "reshard":
-		if pace := slices.Index(words, "over"); pace >= 0 {
-			words = words[:pace]
-		}
-	}
-	return words
-}
-
-// clusterToolPattern matches what a line asks of redis-cli --cluster. The rest has too many spellings to compare.
-var clusterToolPattern = regexp.MustCompile(`--cluster +[\w-]+`)
-
-func usesSameClusterTool(a, b string) bool {
-	tool := clusterToolPattern.FindString(a)
-	return tool != "" && tool == clusterToolPattern.FindString(b)
 }

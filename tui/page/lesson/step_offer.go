@@ -2,13 +2,10 @@ package lesson
 
 import (
 	"slices"
-	"strings"
 
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises/kit"
-	"redislab/lab"
-	"redislab/tui/console"
 )
 
 // A step's lines all run in the console, whether the learner types them or accepts them with enter. The step only
@@ -20,10 +17,12 @@ type stepOffer struct {
 	repair repairOffer
 	tried  []kit.Cmd // the optional lines that were sent
 
-	isAccepted bool // the learner has sent a line with enter alone
-	sentCount  int  // of all lines that went through the page
-	detourAt   int  // how many lines were done when the learner last acted in another way
-	calls      callWatch
+	isAccepted  bool // the learner has sent a line with enter alone
+	sentCount   int  // of all lines that went through the page
+	detourAt    int  // how many lines were done when the learner last acted in another way
+	hasVaried   bool // since the last peek, they have sent the next line's command with other arguments
+	looksAround bool // in a step that only looks, they have used a line of their own
+	calls       callWatch
 }
 
 // hasTask reports whether the step waits for lines from the learner.
@@ -67,7 +66,7 @@ func (m *stepModel) visibleLines() []kit.Cmd {
 	if m.unmet() == nil && (!m.isInProgress() || m.solutionHidden() || isPassing) {
 		return nil
 	}
-	return m.dueLines().open().commands()
+	return m.dueLines().open().unsent()
 }
 
 // offered returns the lines that enter sends.
@@ -76,10 +75,10 @@ func (m *stepModel) offered() []kit.Cmd {
 	switch {
 	case m.unmet() != nil || len(visible) == 0 || m.offersSolution():
 		return visible
-	case m.mode != kit.Watch:
+	case m.mode != kit.Watch || m.state().offer.looksAround:
 		return nil
 	}
-	return m.dueLines().nextGroup(m.seen.hasAutoFailover()).commands()
+	return m.dueLines().nextGroup(m.seen.hasAutoFailover()).unsent()
 }
 
 // offersSolution reports whether enter runs the step's Solve, which takes more than lines.
@@ -129,102 +128,6 @@ func (m *stepModel) optionalLines() (cmds []kit.Cmd) {
 	return slices.DeleteFunc(cmds, func(c kit.Cmd) bool { return slices.Contains(m.state().offer.tried, c) })
 }
 
-// admit is the console's gate.
-func (m *stepModel) admit(c kit.Cmd) bool {
-	if m.isTooEarly(c) {
-		return false
-	}
-	m.noteSent(c)
-	return true
-}
-
-// isTooEarly reports whether a line has to wait. The checks measure from the end of the set-up, so they would miss it.
-func (m *stepModel) isTooEarly(c kit.Cmd) bool {
-	if !m.run.isUp() || m.run.op == opSetup || m.state().offer.repair.isSaving {
-		return true
-	}
-	if m.phase != phasePredicting || m.inTrouble() || m.onlyLooks() {
-		return false
-	}
-	verb := verbOf(c)
-	return slices.ContainsFunc(m.dueLines(), func(l stepLine) bool { return verbOf(m.resolve(l.Cmd)) == verb })
-}
-
-// verbOf returns what a line does, without its node and arguments. All ways to end a node have the same verb.
-func verbOf(c kit.Cmd) string {
-	if tool := clusterToolPattern.FindString(c.Line); tool != "" {
-		return tool
-	}
-	words := append(wordsOf(c), "", "")
-	switch words[0] {
-	case "kill", "stop", "shutdown":
-		return "kill"
-	case "redis-server", "redis-sentinel":
-		return "restart"
-	case "cluster", "config", "sentinel", "client":
-		return words[0] + " " + words[1]
-	case "redis-cli":
-		return strings.Join(words, " ")
-	}
-	return words[0]
-}
-
-func (m *stepModel) resolve(c kit.Cmd) kit.Cmd { return m.console.Resolve(c.Input()) }
-
-// noteSent records a line that is about to run.
-func (m *stepModel) noteSent(sent kit.Cmd) {
-	isSent := func(c kit.Cmd) bool { return isSameCommand(m.resolve(c), sent) }
-	offer, optional := &m.state().offer, m.optionalLines()
-	if i := slices.IndexFunc(optional, isSent); i >= 0 {
-		offer.tried = append(offer.tried, optional[i])
-	}
-	m.noteCommand(sent)
-	offer.sentCount++
-	offer.calls.last = noCount
-	open := m.dueLines().open()
-	i := slices.IndexFunc(open.commands(), isSent)
-	switch {
-	case m.isPassed():
-	case i < 0 && !lab.OnlyReads(wordsOf(sent)):
-		offer.detourAt = offer.lines.doneCount()
-	case i < 0:
-	case i == 0:
-		open.finishNext()
-		m.log.SkipUnread()
-	default:
-		open[i].wasEarly = true
-	}
-}
-
-// noteReply corrects the lines after a command has ended: one that was cancelled is open again, and one that redis-cli
-// has done in other words is done.
-func (m *stepModel) noteReply(msg console.DoneMsg) {
-	if !m.run.isUp() || m.isPassed() {
-		return
-	}
-	m.refreshLines()
-	lines := m.dueLines()
-	index := slices.IndexFunc(lines, func(l stepLine) bool { return isSameCommand(l.Cmd, kit.At(msg.Target, msg.Line())) })
-	open := lines.open()
-	isOtherSpelling := index < 0 && len(open) > 0 && usesSameClusterTool(open[0].Line, msg.Line())
-	switch {
-	case msg.GivenUp && msg.Target == kit.LabNode && index >= 0:
-		lines.reopenFrom(index)
-	case isOtherSpelling && msg.ProgramSucceeded():
-		lines.finishNext()
-	}
-}
-
-// reopenDoubtfulLines offers lines again that may not have been sent, or whose roles have changed since.
-func (m *stepModel) reopenDoubtfulLines() {
-	lines, hasRoles := m.state().offer.lines, len(m.current().Roles) > 0
-	isDoubtful := func(l stepLine) bool { return l.isInferred || l.isDone && hasRoles && l.doneAs != l.Cmd }
-	i := slices.IndexFunc(lines, isDoubtful)
-	if i >= 0 {
-		lines.reopenFrom(i)
-	}
-}
-
 // advance does what is due without a key. The page calls it after every message.
 func (m *stepModel) advance() tea.Cmd {
 	cmd := m.console.send()
@@ -244,12 +147,4 @@ func (m *stepModel) advance() tea.Cmd {
 		return m.startChecks()
 	}
 	return cmd
-}
-
-// hasTakenOtherRoute reports whether the open lines are needless, given that all checks hold. They are not for a
-// learner who is halfway through them: the rest may be what the step wants to show.
-func (m *stepModel) hasTakenOtherRoute() bool {
-	offer := m.state().offer
-	isAllSent := !slices.ContainsFunc(offer.lines.open(), func(l stepLine) bool { return !l.wasEarly })
-	return !m.onlyLooks() && (isAllSent || offer.detourAt == offer.lines.doneCount() || m.solutionHidden())
 }

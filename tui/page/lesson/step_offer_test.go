@@ -66,3 +66,31 @@ func TestSuggestionIsTakenAndTickedOff(t *testing.T) {
 	d.press("redis-cli -c ping", "enter").wantText("All checks passed", "with tab: @node-2 GET city")
 	d.press("tab", "enter").wantText("with tab: INFO replication", "[enter] next step")
 }
+
+func TestLinesCountInAnyOrderThatWorks(t *testing.T) {
+	for _, c := range []struct {
+		first, second kit.Cmd
+		passes        bool
+	}{
+		{kit.At("node-1", "CONFIG SET a b"), kit.At("node-2", "CONFIG SET a b"), true},
+		{kit.At("node-1", "CLUSTER NODES"), kit.At("node-1", "CLUSTER INFO"), true},
+		{kit.At("node-1", "SET a 1"), kit.At("node-1", "SET b 2"), true},
+		{kit.At("node-1", "SET a 1"), kit.At("node-1", "SET a 2"), false},
+		{kit.At("node-1", "ASKING"), kit.At("node-1", "GET k"), false},
+		{kit.AtLab("kill node-2"), kit.At("node-1", "SET a 1"), false},
+	} {
+		d := newTaskDriver(t, c.first, c.second).press(c.second.Input(), "enter", c.first.Input(), "enter")
+		if passes := d.m.Passed() != nil; passes != c.passes {
+			t.Errorf("%v before %v passes: %v, want %v", c.second, c.first, passes, c.passes)
+		}
+	}
+}
+
+func TestOwnWayOfLookingCounts(t *testing.T) {
+	ex := exercise()
+	ex.Steps[0].Commands, ex.Steps[0].Question = nil, nil
+	ex.Steps[0].Look[1] = kit.AtLab("redis-cli -p 7001 info | grep role")
+	d := newDriverOf(t, ex, kit.Watch, kit.En, 80, 40, func(s *fake.Session) { s.LabView = sampleView() }).start()
+	d.press("GET other", "enter").wantText("[enter] see the outcome", "Try: redis-cli")
+	d.press("@node-3 INFO", "enter").wantText("All checks passed")
+}

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"redislab/tui/i18n"
-	"redislab/tui/internal/assertions"
 	"redislab/tui/internal/transcript"
 	"redislab/tui/widget"
 )
@@ -19,6 +18,9 @@ func (m *Model) textWidth() int { return stageWidth(m.layout().talk.w) }
 
 func (m *Model) transcriptStyle() transcript.Style {
 	c, replyRows := m.common, max(minReplyRows, m.layout().talk.h/2-1)
+	if m.console.Asking() { // the learner has to read the plan that they approve
+		replyRows = max(replyRows, m.layout().talk.h-4)
+	}
 	return transcript.Style{Theme: c.Theme, Markdown: c.Markdown, Lang: c.Lang, Width: m.textWidth(), ReplyRows: replyRows}
 }
 
@@ -88,7 +90,7 @@ func (m *Model) offerLines() (lines []string) {
 	}
 	width := m.console.GhostWidth(m.textWidth()) - 2
 	for _, c := range m.step.offered() {
-		wrapped := widget.WrapStyled(m.common.Theme.Faint, assertions.ShortenIDs(m.console.InputFor(c)), width)
+		wrapped := widget.WrapStyled(m.common.Theme.Faint, m.console.InputFor(c), width)
 		lines = slices.Concat(lines, wrapped[:1], widget.Indent("  ", wrapped[1:]))
 	}
 	return truncateLines(lines, max(1, m.layout().talk.h/2))
@@ -110,7 +112,7 @@ func (m *Model) promptLines(w transcript.Window) []string {
 	case len(ghost) > 0:
 	case m.step.phase == phasePredicting:
 		hint(fmt.Sprintf(i18n.PredictPrompt.In(lang), len(m.step.current().Question.Choices)))
-	case len(m.step.visibleLines()) > 0:
+	case len(m.step.visibleLines()) > 0 && !m.step.state().offer.looksAround:
 		hint(i18n.TypeItHint.In(lang))
 	case hasSuggestion:
 		room := m.console.GhostWidth(m.textWidth()) - 2
