@@ -48,6 +48,7 @@ var (
 		"留意上图：它会显示故障转移的每个阶段。")
 	SlowMotionStatus = text("Watch the diagram: it shows the election in slow motion.",
 		"留意上图：正在慢速播放选举的过程。")
+	WatchNodes    = text("Watch the diagram: the nodes need some time.", "留意上图：节点需要一点时间。")
 	KeepsChecking = text("The lab keeps checking.", "实验环境会继续检查。")
 	StepFailed    = text("✗ This step didn't finish. Reset it to try again.", "✗ 这一步没有完成。重置后可以再试。")
 	SolveHint     = text("Use commands or the faults menu (/f). /s shows the lab's solution.",

@@ -24,6 +24,9 @@ func (m *Model) openLines(s transcript.Style, h int) []string {
 	if m.stage.replay.holdsLab() { // the checks would tell the end too early
 		return nil
 	}
+	if m.step.phase == phaseLearnersTurn && !m.step.ex.Challenge && !m.step.inTrouble() && m.whatToWatch() != "" {
+		return m.step.taskLines(s) // the text stands still while the diagram moves
+	}
 	lines := m.step.openLines(s)
 	if len(lines) > 0 && m.step.isInProgress() && !m.step.ex.Challenge {
 		lines = append(m.stalledLines(s, h-len(lines)-2), lines...)

@@ -96,6 +96,8 @@ func (m *Model) waitingStatus() string {
 		return m.whatToWatch() + m.run.clockPausedNote()
 	case step.phase == phaseFailed:
 		return i18n.KeepsChecking.In(lang) + m.run.clockPausedNote()
+	case step.state().checkProgress != "" && len(step.dueLines().open()) == 0:
+		return i18n.WatchNodes.In(lang) + m.run.clockPausedNote()
 	case step.checks.isShownRunning():
 		return i18n.Checking.In(lang) + m.run.clockPausedNote()
 	case step.mode != kit.Watch && len(step.dueLines()) == 0 && !step.solutionHidden():

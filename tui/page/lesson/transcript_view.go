@@ -90,7 +90,7 @@ func (m *Model) offerLines() (lines []string) {
 	}
 	width := m.console.GhostWidth(m.textWidth()) - 2
 	for _, c := range m.step.offered() {
-		wrapped := widget.WrapStyled(m.common.Theme.Faint, m.console.InputFor(c), width)
+		wrapped := widget.WrapStyled(m.common.Theme.Faint.Bold(true), m.console.InputFor(c), width)
 		lines = slices.Concat(lines, wrapped[:1], widget.Indent("  ", wrapped[1:]))
 	}
 	return truncateLines(lines, max(1, m.layout().talk.h/2))
