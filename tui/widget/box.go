@@ -18,8 +18,7 @@ var (
 // Box is a pane with a frame. The top edge has the title on the left and the note on the right.
 type Box struct {
 	Title, Note   string
-	Foot          string // stands in the bottom edge
-	Width, Height int    // including the frame
+	Width, Height int // including the frame
 	Focused       bool
 }
 
@@ -41,14 +40,7 @@ func (b Box) Render(t *Theme, lines []string) []string {
 	return append(out, b.bottomEdge(f, style))
 }
 
-// FootWidth returns the room for Foot.
-func (b Box) FootWidth() int { return max(0, b.Width-4) }
-
 func (b Box) bottomEdge(f frame, style lipgloss.Style) string {
-	if b.Foot != "" {
-		foot := " " + Truncate(b.Foot, b.FootWidth()) + " "
-		return style.Render(f.bl) + foot + style.Render(strings.Repeat(f.h, max(0, b.Width-2-Width(foot)))+f.br)
-	}
 	return style.Render(f.bl + strings.Repeat(f.h, max(0, b.Width-2)) + f.br)
 }
 

@@ -225,17 +225,6 @@ func figuresOf(s string) []string {
 	return figurePattern.FindAllString(strings.ReplaceAll(s, "127.0.0.1", ""), -1)
 }
 
-// AddsToProofs reports whether what a check saw is worth a line besides its proofs: whether it has a number that their
-// replies and the check's name lack.
-func AddsToProofs(seen, name string, proofs []Proof) bool {
-	shown := figuresOf(name)
-	for _, p := range proofs {
-		shown = append(shown, figuresOf(p.Node+" "+p.Reply+" "+p.Note)...)
-	}
-	isNew := func(figure string) bool { return !slices.Contains(shown, figure) }
-	return slices.ContainsFunc(figuresOf(ShortenIDs(oneLine(seen))), isNew)
-}
-
 var idPattern = regexp.MustCompile(`\b([0-9a-f]{8})[0-9a-f]{32}\b`)
 
 // ShortenIDs cuts the node IDs and run IDs in a text to their first eight digits.

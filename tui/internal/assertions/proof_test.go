@@ -91,12 +91,3 @@ func TestLongCallKeepsItsLastArguments(t *testing.T) {
 		t.Errorf("line = %q, want %q", got, want)
 	}
 }
-
-func TestAddsToProofs(t *testing.T) {
-	proofs := []assertions.Proof{{Node: "node-2", Call: `LRange("k", 0, -1)`, Reply: "master_port:7001"}}
-	for seen, want := range map[string]bool{"up, to 127.0.0.1:7001": false, "role:master": false, "0 lost": true} {
-		if got := assertions.AddsToProofs(seen, "node-2 follows node-1", proofs); got != want {
-			t.Errorf("AddsToProofs(%q) = %t, want %t", seen, got, want)
-		}
-	}
-}

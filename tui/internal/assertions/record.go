@@ -1,6 +1,8 @@
 package assertions
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -20,6 +22,7 @@ type Record struct {
 
 	awaited      string
 	proofs       map[kit.Lang][]Proof
+	mainProof    int // an index into these
 	calls        []recordedCall
 	omittedCalls int
 	sources      []kit.Source
@@ -44,10 +47,39 @@ func RecordOf(r kit.Result) Record {
 	for _, lang := range kit.Langs() {
 		record.proofs[lang] = ProofsOf(r, lang)
 	}
+	record.mainProof = mainProofOf(r, record.proofs[kit.En])
 	for _, c := range r.Trace.Calls {
 		record.calls = append(record.calls, recordCall(c, r.Check+" "+r.Awaited+" "+ClipSeen(r.Seen)))
 	}
 	return record
+}
+
+// mainProofOf returns the index of the first call that the check cites, or else of its last call. Earlier calls may be
+// part of a search, and contradict the sentence on their own.
+func mainProofOf(r kit.Result, proofs []Proof) (index int) {
+	for _, c := range r.Trace.Citations {
+		cited := proofOf(c, r, kit.En)
+		isCited := func(p Proof) bool { return p.Call == cited.Call && strings.Contains(p.Reply, cited.Reply) }
+		i := slices.IndexFunc(proofs, isCited)
+		if i >= 0 && !c.Before {
+			return i
+		}
+	}
+	for i, p := range proofs {
+		if p.Call != "" {
+			index = i
+		}
+	}
+	return index
+}
+
+// ProofLine returns the main proof in at most width cells, and says how many others there are.
+func (r Record) ProofLine(t *widget.Theme, lang kit.Lang, width int) string {
+	proofs, others := r.proofs[lang], ""
+	if len(proofs) > 1 {
+		others = t.Faint.Render(fmt.Sprintf(" (/a: +%d)", len(proofs)-1))
+	}
+	return proofs[min(r.mainProof, len(proofs)-1)].Line(t, width-widget.Width(others)) + others
 }
 
 // recordCall prefers the lines of the reply that the check's texts mention.

@@ -47,3 +47,17 @@ func TestARecordIsSmallWhateverTheReply(t *testing.T) {
 		}
 	}
 }
+
+func TestTheProofLineIsTheCitedCall(t *testing.T) {
+	var calls []kit.Call
+	for i, reply := range []string{"no", "yes", "neither"} {
+		cmd := redis.NewStringCmd(t.Context(), "get", "k")
+		cmd.SetVal(reply)
+		calls = append(calls, kit.Call{Node: fmt.Sprint("node-", i+1), Cmd: cmd})
+	}
+	trace := kit.Trace{Calls: calls, Citations: []kit.Citation{{Call: calls[1]}}}
+	got := assertions.RecordOf(kit.Result{OK: true, Trace: trace}).ProofLine(golden.PlainTheme(), kit.En, 80)
+	if want := `node-2 Get("k") → "yes" (/a: +2)`; got != want {
+		t.Errorf("ProofLine() = %q, want %q", got, want)
+	}
+}

@@ -1,8 +1,6 @@
 package transcript
 
 import (
-	"slices"
-
 	"github.com/charmbracelet/lipgloss"
 
 	"redislab/exercises/kit"
@@ -134,9 +132,7 @@ type Check struct {
 // Lines implements Entry.
 func (c Check) Lines(s Style) []string {
 	lines := widget.Indent(s.Theme.Good.Render("✓ "), widget.WrapLines(c.Name.In(s.Lang), s.textWidth()-2))
-	proofs := c.Result.Proofs(s.Lang)
-	firstCall := slices.IndexFunc(proofs, func(p assertions.Proof) bool { return p.Call != "" })
-	return append(lines, "  "+proofs[max(0, firstCall)].Line(s.Theme, s.Width-2))
+	return append(lines, "  "+c.Result.ProofLine(s.Theme, s.Lang, s.Width-2))
 }
 
 func (c Check) size() int { return sizeOf(c.Name) + sizeOf(c.Result.Seen) }

@@ -18,9 +18,11 @@ const maxBytesPerCell = 4
 var (
 	// termPattern matches code in Markdown, and the names of fields such as master_link_status.
 	termPattern = regexp.MustCompile("`[^`\n]{3,}`|[a-z0-9]+(_[a-z0-9]+)+")
-	// verdictPattern matches the lines that matter in any step.
+	// verdictPattern and problemPattern match the lines that matter in any step.
 	verdictPattern = regexp.MustCompile(
-		`^(\[(OK|ERR|WARNING)\]|\*\*\*|\(error\)|role:|cluster_state:)|,fail\b|Ready to accept`)
+		`^(\[(OK|ERR|WARNING)\]|role:|cluster_state:)|,fail\b|Ready to accept`)
+	problemPattern = regexp.MustCompile(`^(\[ERR\]|\*\*\*|\(error\))|already in use|aborting`)
+	planPattern    = regexp.MustCompile(`^(M: |Master\[|Adding replica |\[WARNING\])`)
 	// nodeDetailPattern matches the bus port and the times in a line of CLUSTER NODES, which ends in the slots.
 	nodeDetailPattern = regexp.MustCompile(`@\d+\S*( \S+ \S+) \d+ \d+ `)
 	// fieldNamePattern matches a line of an array in which the value may follow on the next line.
@@ -40,12 +42,19 @@ func (l *Log) SetSubject(markdown string) {
 // folded returns the most relevant lines in their order, and a note that says how to see all.
 func (r reply) folded(s Style) (rows []string) {
 	shown := r.relevantLines(s.ReplyRows)
+	isQuestion := r.isOpen && strings.Contains(r.lines[len(r.lines)-1], "?") // it stays above the further questions
+	if isQuestion && slices.ContainsFunc(r.lines, planPattern.MatchString) {
+		shown = r.planLines(s.ReplyRows)
+	}
 	spare := s.ReplyRows - len(shown)
 	for n, i := range shown {
 		if r.isOpen && n == len(shown)-1 { // it may be a question
 			spare = max(spare, 2)
 		}
-		line := assertions.ShortenIDs(widget.Clip(r.lines[i], maxBytesPerCell*s.Width*(1+spare)))
+		line := widget.Clip(r.lines[i], maxBytesPerCell*s.Width*(1+spare))
+		if !r.isOpen { // otherwise an ID may be the answer to a question
+			line = assertions.ShortenIDs(line)
+		}
 		if widget.Width(line) > s.Width {
 			line = nodeDetailPattern.ReplaceAllString(line, "…$1 … ")
 		}
@@ -89,6 +98,17 @@ func (r reply) relevantLines(n int) (indices []int) {
 	return indices
 }
 
+// planLines returns the indices of at most n lines: the plan that redis-cli asks about, and its question.
+func (r reply) planLines(n int) (indices []int) {
+	last := len(r.lines) - 1
+	for i, line := range r.lines[:last] {
+		if planPattern.MatchString(line) && len(indices) < n-1 {
+			indices = append(indices, i)
+		}
+	}
+	return append(indices, last)
+}
+
 // scores rates each line. A term counts the more, the fewer lines have it, and not at all if more than n do.
 func (r reply) scores(n int) []int {
 	scores := make([]int, len(r.lines))
@@ -106,6 +126,7 @@ func (r reply) scores(n int) []int {
 			}
 		}
 	}
+	rate(problemPattern.MatchString)
 	rate(verdictPattern.MatchString)
 	for _, term := range r.subject {
 		rate(func(line string) bool { return strings.Contains(line, term) })

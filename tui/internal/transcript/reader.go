@@ -88,7 +88,11 @@ func (w Window) ReadOn() {
 	if w.log.HasUnread() {
 		r.moveTo(r.unread, false)
 	} else {
-		r.moveTo(w.next, false)
+		ending := place{entry: w.log.Next()} // what lies before it has been on the screen
+		if ending.isBefore(w.next) {
+			ending = w.next
+		}
+		r.moveTo(ending, false)
 	}
 }
 

@@ -143,3 +143,10 @@ func TestFoldedNodesKeepTheirSlots(t *testing.T) {
 		t.Errorf("line = %q, want %q", got, want)
 	}
 }
+
+func TestAQuestionKeepsTheMastersWithTheirIDs(t *testing.T) {
+	l, f, master := New(), frame(9), "M: "+strings.Repeat("a1", 20)
+	f.Width = 78
+	l.Output(master + "\n" + strings.Repeat("S: b\n", 5) + "How many slots?")
+	wantWindow(t, l.Window(f), "… 2 of 7 lines; ctrl+o shows all|"+master+"|How many slots?", false)
+}

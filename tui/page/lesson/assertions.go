@@ -4,6 +4,8 @@ import (
 	"cmp"
 
 	"redislab/tui/i18n"
+	"redislab/tui/internal/assertions"
+	"redislab/tui/widget"
 )
 
 // showCalls shows the go-redis calls of the checks or, in a playground, those of the program.
@@ -26,6 +28,7 @@ func (m *Model) showAssertions() {
 		name := m.run.expandPlaceholders(c.Name.In(lang))
 		expected := cmp.Or(m.run.expandPlaceholders(c.Await.In(lang)), name)
 		lines = append(append(lines, ""), results[i].Lines(m.common.Theme, lang, name, expected)...)
+		lines = append(lines, m.proofLines(results[i])...)
 	}
 	if index == m.step.index && m.step.isInProgress() { // before a prediction, they would give the answer away
 		for _, c := range checks[min(len(checks), len(results)):] {
@@ -37,4 +40,16 @@ func (m *Model) showAssertions() {
 		return
 	}
 	m.panel.showText(i18n.AssertionsTitle.In(lang), lines[1:], nil)
+}
+
+// proofLines returns the parts of the replies that have decided a check, of which the transcript has only one line.
+func (m *Model) proofLines(r assertions.Record) (lines []string) {
+	const mark = "  ✓ "
+	width, _ := rect{w: m.common.Width}.inner()
+	for _, p := range r.Proofs(m.common.Lang) {
+		if r.OK && p.Call != "" {
+			lines = append(lines, widget.Indent(mark, p.Lines(m.common.Theme, width-widget.Width(mark)))...)
+		}
+	}
+	return lines
 }

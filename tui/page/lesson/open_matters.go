@@ -18,6 +18,9 @@ import (
 
 // openLines returns these lines, for a transcript of h rows.
 func (m *Model) openLines(s transcript.Style, h int) []string {
+	if m.console.Asking() { // the prompt answers the program, so its question must be the last line
+		return nil
+	}
 	if m.step.phase == phasePlayground {
 		return m.playgroundLines(s, h)
 	}
