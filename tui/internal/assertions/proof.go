@@ -218,13 +218,6 @@ func sourceProof(r kit.Result, lang kit.Lang, hasCalls bool) (p Proof, ok bool) 
 	return Proof{Node: strings.Join(names, i18n.SourceSeparator.In(lang)), Reply: seen}, len(names) > 0
 }
 
-var figurePattern = regexp.MustCompile(`[0-9]+`)
-
-// figuresOf returns the numbers in a text, other than the address that all nodes share.
-func figuresOf(s string) []string {
-	return figurePattern.FindAllString(strings.ReplaceAll(s, "127.0.0.1", ""), -1)
-}
-
 var idPattern = regexp.MustCompile(`\b([0-9a-f]{8})[0-9a-f]{32}\b`)
 
 // ShortenIDs cuts the node IDs and run IDs in a text to their first eight digits.
