@@ -9,7 +9,8 @@ import (
 
 // Stage remembers what no single view shows: which nodes belong together, and what moves. The zero value is ready to use.
 type Stage struct {
-	traffic traffic
+	traffic  traffic
+	services services
 	// shardByNode numbers the groups of nodes that hold the same data. A node keeps its number when its master dies or it becomes one, so the
 	// number decides its place.
 	shardByNode  map[string]int
@@ -22,6 +23,7 @@ type Stage struct {
 // AddView takes the next view of the lab.
 func (s *Stage) AddView(v view.View) {
 	s.traffic.add(v)
+	s.services.add(v)
 	s.trackReshard(v) // first, because a source that gives its last slot away joins the target's shard
 	s.updateShards(v)
 	s.deepestShard = max(s.deepestShard, maxShardSize(s.shards(v)))
@@ -108,20 +110,6 @@ func (s Stage) shards(v view.View) [][]view.NodeView {
 		out = append(out, groups[number])
 	}
 	return out
-}
-
-// rivalMasters returns the masters that take writes to the same data as another master. A cluster's node that answers CLUSTERDOWN takes none.
-func (s Stage) rivalMasters(v view.View) (ids []string) {
-	for _, shard := range s.shards(v) {
-		for _, n := range shard {
-			if slices.ContainsFunc(shard, func(o view.NodeView) bool {
-				return o.ID != n.ID && isActiveMaster(n) && isActiveMaster(o) && (n.Cluster == nil || n.Cluster.OK && o.Cluster != nil && o.Cluster.OK && slotsOverlap(claimedSlots(n), claimedSlots(o)))
-			}) {
-				ids = append(ids, n.ID)
-			}
-		}
-	}
-	return ids
 }
 
 func isActiveMaster(n view.NodeView) bool {

@@ -79,7 +79,7 @@ func TestTwoMastersAreAlarming(t *testing.T) {
 		before, now view.View
 		want        string
 	}{
-		"a promoted replica":        {pair, two, "SPLIT BRAIN: node-1 + node-2"},
+		"a detached replica":        {pair, two, ""},
 		"nodes that never met":      {two, two, ""},
 		"a cluster's old master":    {evenSlotsView(), afterPromotionView(), "SPLIT BRAIN: node-1 + node-4"},
 		"one that refuses writes":   {evenSlotsView(), refusing, ""},
