@@ -65,6 +65,7 @@ type replayDirector struct {
 
 // updateReplay takes a new view: it adds frames for the election's new beats, and begins to show them. first is set for a lab's first view.
 func (m *stageModel) updateReplay(first bool) tea.Cmd {
+	m.redirects.add(m.stepNow(), m.seen.view.Redirects)
 	d, present := &m.replay, replayFrame{view: m.seen.view}
 	if n := len(m.seen.timeline.events); n > 0 {
 		present.lastEventSeq = m.seen.timeline.events[n-1].Seq

@@ -1,0 +1,28 @@
+package lesson
+
+import (
+	"slices"
+
+	"redislab/lab"
+)
+
+// redirectFilter keeps the redirections of earlier steps out of the picture. A view lists each for a few seconds.
+type redirectFilter struct {
+	step            int
+	latest, earlier []lab.Redirect // in the last view of that step, and in the last view before that step
+}
+
+func (f *redirectFilter) add(step int, redirects []lab.Redirect) {
+	if step != f.step {
+		f.step, f.earlier = step, f.latest
+	}
+	f.latest = redirects
+}
+
+// ofStep returns the redirections that have happened, or happened again, during a step.
+func (f *redirectFilter) ofStep(step int, redirects []lab.Redirect) []lab.Redirect {
+	if step != f.step { // the step has had no view yet
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(redirects), func(r lab.Redirect) bool { return slices.Contains(f.earlier, r) })
+}
