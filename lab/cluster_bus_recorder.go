@@ -1,26 +1,23 @@
 package lab
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"sync"
 	"time"
 
-	"redislab/lab/backend"
-	"redislab/lab/netfault"
+	"redislab/lab/internal/recorder"
+	"redislab/lab/message"
 	"redislab/node/cluster/bus"
 )
 
 // BusRecorder records the packets that the nodes of a cluster send each other.
 type BusRecorder struct {
-	lab       *Lab
-	removeTap func()
+	lab  *Lab
+	stop func()
 
-	mu             sync.Mutex
-	stopped        bool
-	packets        []BusPacket
-	partialPackets map[netfault.Stream][]byte // the beginning of a packet that has not arrived as a whole
+	mu      sync.Mutex
+	packets []BusPacket
 }
 
 // BusPacket is one message of the cluster bus, as it arrived at a node.
@@ -45,25 +42,23 @@ const maxRecordedPackets = 10_000
 //		fmt.Println(p) // node-2 → node-3: fail, 2296 bytes
 //	}
 func (l *Lab) RecordBus() (*BusRecorder, error) {
-	wire, ok := l.backend.Faults().(Wiretap)
+	wire, err := l.wiretap()
+	r := &BusRecorder{lab: l}
 	switch {
-	case !l.backend.Capabilities().Record || !ok:
-		return nil, backend.Lacks(l.backend, CanRecord)
+	case err != nil:
+		return nil, err
 	case !l.Topology().isCluster():
 		return nil, errNoCluster
+	case l.recorder != nil:
+		r.stop = l.recorder.Listen(busListener{r})
+	default:
+		r.stop = recorder.JoinBus(wire, busListener{r})
 	}
-	r := &BusRecorder{lab: l, partialPackets: map[netfault.Stream][]byte{}}
-	r.removeTap = wire.Tap(BusLink, r.receive)
 	return r, nil
 }
 
 // Stop ends the recording. What was recorded stays.
-func (r *BusRecorder) Stop() {
-	r.removeTap()
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.stopped = true // a connection may be about to call receive
-}
+func (r *BusRecorder) Stop() { r.stop() }
 
 // Packets returns the latest ten thousand packets so far, oldest first.
 func (r *BusRecorder) Packets() []BusPacket {
@@ -79,38 +74,21 @@ func (r *BusRecorder) Packets() []BusPacket {
 	return out
 }
 
-// receive takes bytes that arrived on a connection. If the connection is older than the recording, they may begin in the middle of a packet.
-func (r *BusRecorder) receive(h netfault.Heard) {
+// busListener implements message.Listener, whose methods are not for the recorder's users.
+type busListener struct{ *BusRecorder }
+
+func (busListener) Wants(h message.Header) bool { return h.Link == BusLink }
+
+func (r busListener) Hear(m message.Message) {
+	if m.Packet == nil {
+		return
+	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.stopped {
-		return
-	}
-	in := append(r.partialPackets[h.Stream], h.Data...)
-	for {
-		p, used, err := bus.Parse(in)
-		if err != nil {
-			in = bus.Next(in)
-			continue
-		}
-		if used == 0 {
-			break
-		}
-		r.add(BusPacket{At: h.At, From: h.From, To: h.To, Size: used, Packet: p})
-		in = in[used:]
-	}
-	if len(in) == 0 { // the connection may never be used again
-		delete(r.partialPackets, h.Stream)
-		return
-	}
-	r.partialPackets[h.Stream] = bytes.Clone(in)
-}
-
-func (r *BusRecorder) add(p BusPacket) {
 	if len(r.packets) >= 2*maxRecordedPackets {
 		r.packets = append([]BusPacket(nil), r.packets[maxRecordedPackets:]...)
 	}
-	r.packets = append(r.packets, p)
+	r.packets = append(r.packets, BusPacket{At: m.At, From: m.From, To: m.To, Size: m.Size, Packet: m.Packet})
 }
 
 // String returns the packet in one line: "node-1 → node-2: ping, 2568 bytes".

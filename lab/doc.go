@@ -105,6 +105,7 @@
 //
 //	backend                the contract between a lab and the place where its nodes run
 //	view                   views and events, as plain data and pure functions
+//	message                what nodes send each other, as plain data
 //	netfault               the network between nodes and clients
 //	netfault/rule          faults on links, as plain data
 //	clock                  time that pauses, steps and speeds up

@@ -24,6 +24,7 @@ import (
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/orchestrate"
 	"redislab/lab/internal/poll"
+	"redislab/lab/internal/recorder"
 	"redislab/lab/view"
 	"redislab/node/version"
 )
@@ -63,6 +64,7 @@ type Lab struct {
 	beforeResets     resetHistory
 	keyTime          keyClock
 	knownMasters     knownMasters
+	recorder         *recorder.Recorder // nil without RecordMessages
 
 	mu           sync.Mutex
 	topology     Topology

@@ -47,7 +47,8 @@ type testCase struct {
 }
 
 func allCases() []testCase {
-	return slices.Concat(lifecycleCases(), viewCases(), faultCases(), clientCases(), sentinelCases(), clusterCases(), tlsCases(), closeCases(), deploymentCases())
+	return slices.Concat(lifecycleCases(), viewCases(), faultCases(), clientCases(), sentinelCases(), clusterCases(),
+		tlsCases(), closeCases(), deploymentCases(), messageCases())
 }
 
 // SideBySide lets eight waiting cases run in parallel, however few processors there are, unless go test got the flag -parallel. It is for

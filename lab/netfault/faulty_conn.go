@@ -18,6 +18,7 @@ type conn struct {
 	inLink, outLink *link // nil: the other end of the connection handles that direction
 	rd, wd          *deadline
 	inbox, outbox   *inbox // outbox is the other end's inbox
+	inStream        Stream
 	onClose         func()
 	once            sync.Once
 	closed          chan struct{} // the owner has closed it
@@ -34,7 +35,7 @@ type conn struct {
 func (f *Fabric) wrapConn(inner *net.TCPConn, in, out *link, onClose func()) *conn {
 	c := &conn{
 		TCPConn: inner, fabric: f, inLink: in, outLink: out, onClose: onClose,
-		rd: newDeadline(f.clock), wd: newDeadline(f.clock),
+		rd: newDeadline(f.clock), wd: newDeadline(f.clock), inStream: newStream(in.class),
 		closed: make(chan struct{}), aborted: make(chan struct{}),
 	}
 	// Setting a deadline fails only on a closed socket, where reads and writes fail as well.
@@ -64,7 +65,7 @@ func (c *conn) abort() {
 		_ = c.TCPConn.Close() // whoever still uses it gets an error
 		c.fabric.mu.Lock()
 		delete(c.fabric.openConns, c)
-		if c.inbox != nil {
+		if c.inLink.class != Client {
 			delete(c.fabric.unpaired, routeOf(c.LocalAddr(), c.RemoteAddr()))
 		}
 		c.fabric.mu.Unlock()
@@ -84,14 +85,18 @@ func (c *conn) Read(p []byte) (int, error) {
 	c.inbox.beginRead()
 	n, err := c.read(p)
 	c.inbox.endRead(n)
-	c.fabric.notifyTaps(c.inLink, Stream{conn: c}, p[:n])
+	c.fabric.notifyTaps(c.inLink, c.inStream, p[:n])
 	return n, err
 }
 
 // writeAndNotifyTaps sends bytes to the other end, and shows them to the taps.
 func (c *conn) writeAndNotifyTaps(p []byte) (int, error) {
+	if c.inLink.class != Client { // otherwise the taps might hear the answer first; a proxy never repeats a write
+		c.fabric.notifyTaps(c.outLink, c.inStream.opposite(), p)
+		return c.TCPConn.Write(p)
+	}
 	n, err := c.TCPConn.Write(p)
-	c.fabric.notifyTaps(c.outLink, Stream{conn: c, isOutbound: true}, p[:n])
+	c.fabric.notifyTaps(c.outLink, c.inStream.opposite(), p[:n])
 	return n, err
 }
 

@@ -35,18 +35,20 @@ type route struct{ local, remote string }
 
 func routeOf(local, remote net.Addr) route { return route{local.String(), remote.String()} }
 
-// pair gives a new end of a TCP connection its inbox and that of the other end. Either end may come first.
+// pair gives a new end of a TCP connection between nodes what it shares with the other end: the inboxes, and the
+// taps' state. Either end may come first.
 func (f *Fabric) pair(c *conn) *conn {
-	if c.inbox = f.newInbox(c.inLink); c.inbox == nil {
+	if c.inLink.class == Client {
 		return c
 	}
+	c.inbox = f.newInbox(c.inLink)
 	c.outbox = f.newInbox(f.link(c.inLink.to, c.inLink.from, c.inLink.class))
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	back := routeOf(c.RemoteAddr(), c.LocalAddr())
 	if other := f.unpaired[back]; other != nil {
 		delete(f.unpaired, back)
-		c.inbox, c.outbox = other.outbox, other.inbox
+		c.inbox, c.outbox, c.inStream = other.outbox, other.inbox, other.inStream.opposite()
 	} else {
 		f.unpaired[routeOf(c.LocalAddr(), c.RemoteAddr())] = c
 	}

@@ -93,6 +93,8 @@ func (m *memNetwork) dial(ctx context.Context, f *Fabric, from string, to addrOw
 	}
 	theirs := newMemConn(f, l.addr, local, there, back)
 	mine.inbox, theirs.inbox = f.newInbox(back.link), f.newInbox(there.link)
+	theirs.inStream = newStream(class)
+	mine.inStream = theirs.inStream.opposite()
 	mine.outbox, theirs.outbox = theirs.inbox, mine.inbox
 	select {
 	case l.acceptQueue <- theirs:
@@ -162,6 +164,7 @@ type memConn struct {
 	fabric        *Fabric
 	local, remote net.Addr
 	in, out       *flow
+	inStream      Stream
 	rd, wd        *deadline
 	inbox, outbox *inbox // outbox is the other end's inbox
 	once          sync.Once
@@ -186,7 +189,7 @@ func (c *memConn) Read(p []byte) (int, error) {
 	c.inbox.beginRead()
 	n, err := c.in.pop(p, c.rd, c.closed)
 	c.inbox.endRead(n)
-	c.fabric.notifyTaps(c.in.link, Stream{conn: c}, p[:n])
+	c.fabric.notifyTaps(c.in.link, c.inStream, p[:n])
 	return n, ioError("read", c, err)
 }
 

@@ -39,7 +39,7 @@ func (c *memConn) AppendArrived(p []byte) ([]byte, error) {
 		return p, ioError("read", c, net.ErrClosed)
 	}
 	all, err := c.in.appendArrived(p)
-	c.fabric.notifyTaps(c.in.link, Stream{conn: c}, all[len(p):])
+	c.fabric.notifyTaps(c.in.link, c.inStream, all[len(p):])
 	return all, ioError("read", c, err)
 }
 

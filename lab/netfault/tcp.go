@@ -158,7 +158,9 @@ func (f *Fabric) dialTCP(ctx context.Context, from string, to addrOwner, ap neti
 		// The accepting end handles both directions. The deadlines of this end are set by its user, on the machine's time.
 		return &clientConn{TCPConn: inner, forgetDial: forget}, nil
 	}
-	return f.pair(f.wrapConn(inner, f.link(to.nodeID, from, f.classOf(to, from)), nil, forget)), nil
+	c := f.wrapConn(inner, f.link(to.nodeID, from, f.classOf(to, from)), nil, forget)
+	c.inStream.isReply = true
+	return f.pair(c), nil
 }
 
 func (f *Fabric) forgetDial(local string) {

@@ -2,6 +2,7 @@ package netfault
 
 import (
 	"slices"
+	"sync"
 	"time"
 )
 
@@ -15,8 +16,35 @@ type Heard struct {
 
 // Stream names one direction of one connection.
 type Stream struct {
-	conn       any
-	isOutbound bool
+	conn    *tapped
+	isReply bool
+}
+
+// tapped is what both ends of a connection share for the taps.
+type tapped struct {
+	class  Class
+	states sync.Map // see StateOf
+}
+
+// newStream returns the direction of a new connection that leads from its dialling end.
+func newStream(class Class) Stream { return Stream{conn: &tapped{class: class}} }
+
+func (s Stream) opposite() Stream { return Stream{s.conn, !s.isReply} }
+
+// Class returns the class of the stream's link.
+func (s Stream) Class() Class { return s.conn.class }
+
+// IsReply reports whether the stream leads to the end that has opened the connection.
+func (s Stream) IsReply() bool { return s.isReply }
+
+// StateOf returns the T that an owner keeps for a stream's connection. Both directions share it. It begins as the zero
+// value, and is freed with the connection.
+func StateOf[T, Owner any](s Stream, owner *Owner) *T {
+	state, ok := s.conn.states.Load(owner)
+	if !ok {
+		state, _ = s.conn.states.LoadOrStore(owner, new(T))
+	}
+	return state.(*T)
 }
 
 type tap struct {
