@@ -22,7 +22,7 @@ func cloneStep(s kit.Step) kit.Step {
 	}
 	s.Commands, s.Look = slices.Clone(s.Commands), slices.Clone(s.Look)
 	s.Roles, s.Needs = slices.Clone(s.Roles), slices.Clone(s.Needs)
-	s.Hints = slices.Clone(s.Hints)
+	s.Hints, s.Messages = slices.Clone(s.Hints), slices.Clone(s.Messages)
 	s.Pitfalls = cloneEach(s.Pitfalls, func(p kit.Pitfall) kit.Pitfall {
 		p.Commands = slices.Clone(p.Commands)
 		return p

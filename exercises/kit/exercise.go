@@ -109,6 +109,9 @@ type Step struct {
 
 	Checks []Check
 
+	// Messages selects what the learner sees of the nodes' messages, from the end of Do until the step has passed.
+	Messages []Messages
+
 	// Hints are shown one at a time. Bind fills them from the prose.
 	Hints []Text
 

@@ -223,6 +223,9 @@ func reportLessonResult(t *testing.T, ex Exercise, rep Report, typed typedLines,
 	}
 	printLesson(t.Output(), ex, rep, typed, err != nil)
 	for _, s := range rep.Steps {
+		if err == nil && len(s.Messages.Missing) > 0 {
+			t.Errorf("%s: the step names messages that it doesn't show: %v", s.Step, s.Messages.Missing)
+		}
 		if s.Outcome != nil {
 			answers[ex.ID+"/"+s.Step] = s.Outcome.Key
 			if u := Unfilled(s.Outcome.Explain); u != "" {

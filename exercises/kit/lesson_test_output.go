@@ -33,6 +33,9 @@ func printLesson(w io.Writer, ex Exercise, rep Report, typed typedLines, withRep
 }
 
 func checkLines(step StepReport) (text string) {
+	for _, line := range step.Messages.Texts(En) {
+		text += "      " + line + "\n"
+	}
 	for _, res := range step.Results {
 		line := "    ✓ " + res.Check
 		if !res.OK {

@@ -21,6 +21,7 @@ const (
 	Awaiting  ProgressKind = "awaiting"  // a check does not hold yet, and what it sees has changed
 	Checked   ProgressKind = "checked"   // a check held or gave up
 	Rechecked ProgressKind = "rechecked" // a check that had held has a new result
+	Heard     ProgressKind = "heard"     // without a learner, a step with Messages has run its checks
 	Answered  ProgressKind = "answered"
 	Measured  ProgressKind = "measured"
 	Finished  ProgressKind = "finished" // all steps are done

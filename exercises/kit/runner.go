@@ -143,6 +143,9 @@ func (r *Runner) Start(ctx context.Context) error {
 		topo = r.adjustTopology(topo)
 	}
 	opts := []lab.Option{lab.HoldFailoversUntilReady()}
+	if r.exercise.showsMessages() {
+		opts = append(opts, lab.RecordMessages())
+	}
 	if r.exercise.From != nil {
 		opts = append(opts, lab.From(r.exercise.From))
 	}

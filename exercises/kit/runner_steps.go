@@ -37,6 +37,7 @@ func (r *Runner) RunDo(ctx context.Context) error {
 			return r.failStep(fmt.Sprintf(": before check %q", c.Name.In(En)), err)
 		}
 	}
+	run.hearMessages(step)
 	run.setBaseline(true, r.Commands())
 	r.notifyProgress(Progress{Kind: Did, Step: step.Name})
 	return nil
@@ -113,6 +114,7 @@ func (r *Runner) passStep(ctx context.Context, run *Run, results []Result) []Res
 		r.confirmTogether(ctx, run, step, results)
 	}
 	if AllOK(results) {
+		run.finishMessages(ctx)
 		run.updateBaseline(r.Trouble().Changed)
 		r.takeRolesOf(ctx, r.At()+1)
 	}
@@ -242,6 +244,7 @@ type StepReport struct {
 	Unsolved []Result // mode Do: the checks before the solution, at least one of which must fail
 	Results  []Result
 	Outcome  *Outcome
+	Messages HeardMessages `json:"-"`
 }
 
 // Report is the result of a whole exercise in RunAll.
@@ -302,6 +305,10 @@ func (r *Runner) takeStep(ctx context.Context, prove bool) (StepReport, error) {
 		return sr, err
 	}
 	sr.Results = r.Check(ctx)
+	sr.Messages = r.Messages()
+	if len(step.Messages) > 0 {
+		r.notifyProgress(Progress{Kind: Heard, Step: step.Name})
+	}
 	for _, res := range sr.Results {
 		if res.Stopped {
 			return sr, fmt.Errorf("%s: step %s: awaited %q: %w", r.exercise.ID, step.Name, res.Awaited, ctx.Err())

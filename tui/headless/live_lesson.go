@@ -35,6 +35,7 @@ type liveLesson struct {
 	mu         sync.Mutex // a lesson may type in the background
 	isUnsolved bool       // the checks are now expected to fail
 	unsolved   []kit.Result
+	held       []kit.Progress // results that wait for the step's messages
 	stage      topo.Stage
 	drawn      string // the shape of the last diagram
 }
@@ -87,15 +88,17 @@ func (l *liveLesson) show(ctx context.Context, p kit.Progress) {
 	case kit.Solved:
 		l.showUnsolved()
 		l.isUnsolved = false
-	case kit.Checked:
-		if l.isUnsolved {
+	case kit.Checked, kit.Rechecked:
+		switch {
+		case l.isUnsolved:
 			l.unsolved = append(l.unsolved, *p.Result)
-		} else {
-			l.showCheck(*p.Result)
+		case len(l.runner.Step().Messages) > 0:
+			l.held = append(l.held, p)
+		default:
+			l.showResult(p)
 		}
-	case kit.Rechecked:
-		l.out.paragraph(stepIndent, l.out.Theme.Faint, say.Sprintf(l.lang, "checked again:", "再次检查："))
-		l.showCheck(*p.Revised)
+	case kit.Heard:
+		l.showMessages()
 	case kit.Answered:
 		l.showLabelled(say.Textf("Answer: ", "答案："), p.Outcome.Choice)
 	case kit.Finished:
@@ -150,6 +153,24 @@ func (l *liveLesson) showUnsolved() {
 	last := l.unsolved[max(0, len(l.unsolved)-len(l.runner.Step().Checks)):]
 	l.out.paragraph(stepIndent, l.out.Theme.Faint, fmt.Sprintf(i18n.RunChecksBeforeSolving.In(l.lang), heldOf(last)))
 	l.unsolved = nil
+}
+
+// showMessages prints the step's messages, and then the checks of what they have caused.
+func (l *liveLesson) showMessages() {
+	for _, line := range l.runner.Messages().Texts(l.lang) {
+		l.out.paragraph(stepIndent+"  ", lipgloss.Style{}, line)
+	}
+	for _, p := range l.held {
+		l.showResult(p)
+	}
+	l.held = nil
+}
+
+func (l *liveLesson) showResult(p kit.Progress) {
+	if p.Kind == kit.Rechecked {
+		l.out.paragraph(stepIndent, l.out.Theme.Faint, say.Sprintf(l.lang, "checked again:", "再次检查："))
+	}
+	l.showCheck(*cmp.Or(p.Revised, p.Result))
 }
 
 func (l *liveLesson) showCheck(r kit.Result) {

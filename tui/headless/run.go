@@ -66,6 +66,7 @@ type StepResult struct {
 	Reached  bool          `json:"reached"`
 	Unsolved string        `json:"unsolved,omitempty"` // mode Do: how many checks held before the solution, "1/2"
 	Typed    []string      `json:"typed,omitempty"`
+	Messages []string      `json:"messages,omitempty"` // between the nodes, as far as the step is about them
 	Checks   []CheckResult `json:"checks"`
 	Answer   string        `json:"answer,omitempty"` // the right answer to the question, computed from the run
 
@@ -308,6 +309,7 @@ func (l *LessonResult) copyReport(ex kit.Exercise, rep kit.Report, typed map[str
 		l.Checks += len(st.Checks)
 		if i < len(rep.Steps) {
 			s.copyReport(rep.Steps[i])
+			s.Messages = rep.Steps[i].Messages.Texts(lang)
 			s.OK = len(rep.Steps[i].Results) == len(st.Checks) && kit.AllOK(rep.Steps[i].Results)
 		}
 		for _, c := range st.Checks[min(len(s.Checks), len(st.Checks)):] {

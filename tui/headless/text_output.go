@@ -59,6 +59,9 @@ func stepText(b *strings.Builder, s StepResult, lang i18n.Lang) {
 	for _, line := range s.Typed {
 		fmt.Fprintf(b, "    %s\n", line)
 	}
+	for _, line := range s.Messages {
+		fmt.Fprintf(b, "      %s\n", line)
+	}
 	for _, c := range s.Checks {
 		mark, seen, expected := c.texts(lang)
 		fmt.Fprintf(b, "    %s %s", mark, c.Name)

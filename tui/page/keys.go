@@ -74,6 +74,7 @@ const (
 	PlayRun
 	PlayOwnNodes
 	UpgradeTests
+	ToggleMessages
 )
 
 // Binding is one line of a key map: keys, how they are shown, and what they do. Label is a function because the
@@ -218,8 +219,9 @@ func PlaygroundKeys() KeyMap {
 	keep := bind(SaveScenario, "w", i18n.SaveScenarioLabel.In, "w")
 	programs := bind(OpenLoadMenu, "u", i18n.ProgramsKeyLabel.In, "u")
 	calls := bind(ShowAssertions, "a", i18n.ProgramCallsKeyLabel.In, "a")
+	messages := bind(ToggleMessages, "n", i18n.MessagesKeyLabel.In, "n")
 	keys := LessonKeys().Without(SolveStep, CheckNow, ShowAssertions, EarlierStep, LaterStep, ToggleMode)
-	return slices.Insert(keys, 1, FaultSearchKey(), programs, programKey(), calls, keep, saveTestKey())
+	return slices.Insert(keys, 1, FaultSearchKey(), programs, programKey(), calls, messages, keep, saveTestKey())
 }
 
 func saveTestKey() Binding { return bind(SaveTest, "T", i18n.SaveTestLabel.In, "T") }

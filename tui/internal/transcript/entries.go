@@ -1,9 +1,12 @@
 package transcript
 
 import (
+	"strings"
+
 	"github.com/charmbracelet/lipgloss"
 
 	"redislab/exercises/kit"
+	"redislab/lab/message"
 	"redislab/tui/internal/assertions"
 	"redislab/tui/widget"
 )
@@ -94,6 +97,25 @@ func (c Command) Lines(s Style) []string {
 }
 
 func (c Command) size() int { return len(c.Line) }
+
+// NodeMessage is what one node has sent to others.
+type NodeMessage struct{ Line message.Line }
+
+// Lines implements Entry.
+func (m NodeMessage) Lines(s Style) []string {
+	ends, remark := m.Line.Ends(), m.Line.Remark(s.Lang)
+	lines := widget.WrapLines(m.Line.In(s.Lang), s.Width-2)
+	last := len(lines) - 1
+	if before, ok := strings.CutSuffix(lines[last], remark); ok && m.Line.Text != "" {
+		lines[last] = before + s.Theme.Faint.Render(remark)
+	}
+	if rest, ok := strings.CutPrefix(lines[0], ends); ok {
+		lines[0] = s.Theme.Title.UnsetBold().Render(ends) + rest
+	}
+	return widget.Indent(s.Theme.Border.Render("│ "), lines)
+}
+
+func (m NodeMessage) size() int { return len(m.Line.Text) + sizeOf(m.Line.Note) }
 
 // Offer lists lines to type, after a short label.
 type Offer struct {

@@ -38,6 +38,14 @@ func (l *Log) Present(from ID) {
 	}
 }
 
+// PresentToo is like Present, but what is unread stays so, and comes first.
+func (l *Log) PresentToo(from ID) {
+	if !l.HasUnread() {
+		l.Present(from)
+	}
+	l.reader.unreadEnd = l.Next()
+}
+
 // KeepInView gives up blank lines if an entry of this page then stays in the window.
 func (l *Log) KeepInView(id ID) { l.reader.context = id }
 

@@ -48,9 +48,9 @@ func (m *Model) stalledLines(s transcript.Style, h int) []string {
 // maxGraphHeight leaves the rest of a large screen to the transcript.
 const maxGraphHeight = 10
 
-// playgroundLines returns what the latest fault does to the program. A reply that came later needs the room.
+// playgroundLines returns what the latest fault does to the program. Messages and later replies need the room.
 func (m *Model) playgroundLines(s transcript.Style, h int) []string {
-	if m.step.state().entries.reply != 0 {
+	if m.step.state().entries.reply != 0 || m.step.state().messages.all != nil {
 		return nil
 	}
 	const commandRows = 2

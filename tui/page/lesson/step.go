@@ -39,6 +39,7 @@ type stepState struct {
 	holding       int    // how many checks held at the last peek
 	checkProgress string // what the current check sees while it waits
 	entries       stepEntries
+	messages      shownMessages
 	offer         stepOffer
 	effort        stepEffort
 	typosInARow   int           // commands in a row that were not understood
@@ -139,6 +140,8 @@ func (m *stepModel) handleAction(a page.Action) tea.Cmd {
 		return m.saveTest()
 	case page.SaveScenario:
 		return m.saveScenario()
+	case page.ToggleMessages:
+		m.toggleAllMessages()
 	case page.ToggleMode:
 		return m.toggleMode()
 	}

@@ -17,6 +17,7 @@ func (m *stepModel) writeOutcome() {
 	if len(step.Roles) == 0 { // otherwise they are those of the next step by now
 		m.refreshProse()
 	}
+	m.writeLastMessages()
 	m.addGap()
 	from := m.outcomeStart()
 	if st.outcome != nil {
@@ -51,6 +52,8 @@ func (m *stepModel) outcomeStart() transcript.ID {
 		return st.entries.reply
 	case m.log.HasUnread() && time.Since(st.effort.startedAt) < replyReadingTime: // the goal was reached beforehand
 		return st.entries.heading + 1
+	case st.messages.ofTurn != 0:
+		return st.messages.ofTurn
 	}
 	return m.log.Next()
 }

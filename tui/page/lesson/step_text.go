@@ -170,7 +170,7 @@ func (m *stepModel) writePrediction() {
 
 // beginTurn shows the end of the transcript, because the learner sends something.
 func (m *stepModel) beginTurn() {
-	m.state().entries.reply = 0
+	m.state().entries.reply, m.state().messages.ofTurn = 0, 0
 	m.log.Follow()
 }
 

@@ -62,6 +62,10 @@ func (m *Model) titleLine(w transcript.Window) string {
 	if count := m.checkCount(); count != "" && index == m.step.index {
 		note += " " + count + " " + t.Border.Render("─")
 	}
+	all := m.step.state().messages.all
+	if all != nil {
+		note += " " + t.Faint.Render(all.counts(m.common.Lang)) + " " + t.Border.Render("─")
+	}
 	room := m.textWidth() - widget.Width(note)
 	left := t.Border.Render("── ") + t.Title.Render(widget.Truncate(title, room-5)) + " "
 	return left + t.Border.Render(strings.Repeat("─", max(0, room-widget.Width(left)))) + note
