@@ -16,7 +16,6 @@ import (
 	"redislab/lab/internal/addresses"
 	"redislab/lab/internal/adopt"
 	"redislab/lab/internal/answers"
-	"redislab/lab/internal/balancer"
 	"redislab/lab/internal/caller"
 	"redislab/lab/internal/eventlog"
 	"redislab/lab/internal/hostnames"
@@ -31,6 +30,8 @@ import (
 
 // Lab is a running topology.
 type Lab struct {
+	frontEnds
+
 	backend          Backend
 	dir              string
 	isTempDir        bool // made by Start, so removed by Close
@@ -49,7 +50,6 @@ type Lab struct {
 	addresses        *addresses.Book
 	names            *hostnames.Service[*Node]
 	orchestrator     *orchestrate.Orchestrator
-	endpoint         *balancer.Endpoint
 	starting         startState
 	startMoment      *Moment // where the lab begins; nil for the beginning
 	crashes          crashReports

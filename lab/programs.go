@@ -114,7 +114,7 @@ func (h programHost) Record(line string) func(context.Context, string, bool) {
 
 func (h programHost) Dial(ctx context.Context, network, addr string, ownTLS bool) (net.Conn, error) {
 	l := h.lab
-	if e := l.endpoint.View(); network == "unix" || l.addresses.NodeIDs()[addr] == "" && (e == nil || e.Addr != addr) {
+	if network == "unix" || l.addresses.NodeIDs()[addr] == "" && !l.hasFrontEndAt(addr) {
 		return nil, program.ErrForeign
 	}
 	if ownTLS { // otherwise the lab does the handshake

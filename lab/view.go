@@ -35,6 +35,7 @@ func (l *Lab) lastView() View {
 	nodes, byAddr := l.Nodes(), l.addresses.NodeIDs()
 	v.Nodes = lists.Map(nodes, func(n *Node) NodeView { return l.nodeView(n, byAddr) })
 	v.Redirects, v.Clients, v.Loads = l.redirects.Recent(v.At, byAddr), l.observers.views(v.At, byAddr), l.observers.loadStatus(v.At)
+	v.Proxy = l.proxyView()
 	v.Derive(l.Events())
 	v.Islands = l.poller.Islands(v)
 	return v

@@ -3,18 +3,14 @@ package distribution
 import (
 	"context"
 	"errors"
-	"fmt"
-	"net"
 	"time"
 
-	"github.com/redis/go-redis/v9"
-
-	"redislab/exercises/internal/program"
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/exercises/kit/wire"
 	"redislab/lab"
-	"redislab/node/resp"
+	"redislab/lab/view"
 )
 
 // proxyLesson: a server between client and cluster knows the cluster, so that the client doesn't have to.
@@ -51,73 +47,28 @@ func proxyLesson() kit.Exercise {
 // The ends of the lab's network that take part. Each has its own name, so that every path gets the same delay.
 const (
 	appClientName = "client-app"
-	proxyName     = "client-proxy"
+	proxyName     = view.ProxyEnd
 	oneWayDelay   = 5 * time.Millisecond
 )
 
-const proxyListenerVal kit.Key[net.Listener] = "the-proxy"
+const proxyAddrVal kit.Key[string] = "proxy-addr"
 
-// startProxy starts a server that accepts any command and sends it to the master that has the key.
 func startProxy(ctx context.Context, r *kit.Run) error {
-	ln, err := r.Lab.Listen("proxy")
+	addr, err := clusterkit.StartProxy(r)
 	if err != nil {
 		return err
 	}
-	opts := r.Lab.ClusterOptions(proxyName)
-	opts.Protocol = 2 // the old program uses this version too
-	cluster := redis.NewClusterClient(opts)
-	if err := cluster.Set(ctx, "foo", "bar", 0).Err(); err != nil {
-		return errors.Join(err, ln.Close(), cluster.Close())
-	}
-	proxyListenerVal.Set(r, ln)
-	_, port, _ := net.SplitHostPort(ln.Addr().String())
-	kit.Key[string]("proxy-port").Set(r, port)
-	r.Background(func(ctx context.Context) {
-		program.Serve(ctx, ln, func(words []string) []byte { return forwardCommand(ctx, cluster, words) })
-		_ = cluster.Close()
-	})
-	return nil
-}
-
-// forwardCommand sends a client's command to the cluster and returns the reply.
-func forwardCommand(ctx context.Context, cluster *redis.ClusterClient, words []string) []byte {
-	var args []any
-	for _, word := range words {
-		args = append(args, word)
-	}
-	w := resp.Writer{Proto: 2}
-	if v, err := cluster.Do(ctx, args...).Result(); err == nil || errors.Is(err, redis.Nil) {
-		writeReply(&w, v)
-	} else {
-		w.Error(err.Error())
-	}
-	return w.Buf
-}
-
-// writeReply writes a reply in the form in which go-redis returned it.
-func writeReply(w *resp.Writer, v any) {
-	switch v := v.(type) {
-	case nil:
-		w.Null()
-	case int64:
-		w.Int(v)
-	case []any:
-		w.Array(len(v))
-		for _, one := range v {
-			writeReply(w, one)
-		}
-	default:
-		w.BulkString(fmt.Sprint(v))
-	}
+	proxyAddrVal.Set(r, addr)
+	return clusterkit.SendHidden(ctx, r, node3, "SET foo bar")
 }
 
 // dialProxy connects like a program that knows nothing about clusters.
 func dialProxy(ctx context.Context, r *kit.Run) (*wire.Conn, error) {
-	p, err := proxyListenerVal.Get(r)
+	addr, err := proxyAddrVal.Get(r)
 	if err != nil {
 		return nil, err
 	}
-	return wire.Dial(ctx, r.Lab.Dialer(appClientName), p.Addr().String())
+	return wire.Dial(ctx, r.Lab.Dialer(appClientName), addr)
 }
 
 func expectThroughProxy() kit.Check {
@@ -187,11 +138,8 @@ func expectFourHops() kit.Check {
 
 // stopProxy stops the proxy while all nodes keep running.
 func stopProxy(_ context.Context, r *kit.Run) error {
-	p, err := proxyListenerVal.Get(r)
-	if err != nil {
-		return err
-	}
-	return p.Close()
+	r.Lab.StopProxy()
+	return nil
 }
 
 func expectProxyGone() kit.Check {

@@ -38,6 +38,7 @@ type View struct {
 	Loads   []LoadStatus `json:"loads,omitempty"`   // the programs that Lab.Load started
 
 	Endpoint *EndpointView `json:"endpoint,omitempty"` // nil without one
+	Proxy    *ProxyView    `json:"proxy,omitempty"`    // nil without one
 }
 
 // Node returns the node with the given ID, or the zero NodeView if there is none.

@@ -15,6 +15,7 @@ var (
 	DiagramRestartDueFmt   = text("the orchestrator restarts %s in %.0f s", "编排器将重启 %s，还有 %.0f 秒")
 	DiagramRestartInFmt    = text("restart in %.0f s", "%.0f 秒后重启")
 	DiagramRollout         = text("rolling update", "滚动更新")
+	DiagramProxy           = text("proxy", "代理")
 	DiagramEndpoint        = text("endpoint", "入口")
 	DiagramNewConnections  = text("new connections", "新连接")
 	DiagramNowhere         = text("nowhere", "没有目标")

@@ -218,7 +218,7 @@ func (d drawer) footerWithFaults(width, room int, split bool) []string {
 
 // footer returns the lines below the nodes, at most room. The most urgent come first.
 func (d drawer) footer(width, room int) []string {
-	var lines []string
+	lines := d.proxyLines(width)
 	if d.Evidence.actor() != "" && len(d.ownedSlots) > 0 {
 		lines = append(lines, center(d.theme.Faint.Render(i18n.StepSlotsAsLastSeen.In(d.lang)), width))
 	}

@@ -1,0 +1,35 @@
+package slotproxy_test
+
+import (
+	"strings"
+	"testing"
+
+	"redislab/lab"
+	"redislab/lab/inproc"
+)
+
+func TestProxyRoutesByKey(t *testing.T) {
+	inproc.Simulate(t, lab.Cluster(3, 0), func(t *testing.T, l *lab.Lab) {
+		addr, err := l.StartProxy()
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, port, _ := strings.Cut(addr, ":")
+		for _, c := range []struct{ command, reply, lastNode string }{
+			{"incr foo", "(integer) 1", "node-3"},
+			{"get hello", "(nil)", "node-1"},
+			{"mget foo hello", "CROSSSLOT", "node-1"},
+			{"multi", "doesn't support", "node-1"},
+		} {
+			reply, err := l.Exec(t.Context(), "redis-cli -p "+port+" "+c.command)
+			node := l.View(t.Context()).Proxy.Node
+			if !strings.Contains(reply, c.reply) || node != c.lastNode {
+				t.Errorf("%s = %q, %v, last node %s; want %q, %s", c.command, reply, err, node, c.reply, c.lastNode)
+			}
+		}
+		l.StopProxy()
+		if l.View(t.Context()).Proxy != nil {
+			t.Error("the view has a proxy that was stopped")
+		}
+	})
+}
