@@ -32,6 +32,14 @@ const (
 	PSyncID     = ChapterID + "/follow-psync"
 )
 
+// The IDs of the lessons that follow the fifth document.
+const (
+	ArrangeID  = ChapterID + "/arrange-replicas"
+	DeployID   = ChapterID + "/deploy-sentinels"
+	AssembleID = ChapterID + "/assemble-cluster"
+	OperateID  = ChapterID + "/operate-cluster"
+)
+
 const (
 	node1, node2, node3, node4 = "node-1", "node-2", "node-3", "node-4"
 	node5, node6, node7, node8 = "node-5", "node-6", "node-7", "node-8"
@@ -40,7 +48,9 @@ const (
 // Lessons returns the chapter's lessons in order.
 func Lessons() []kit.Exercise {
 	return kit.BindTogether(lessonMarkdown,
-		singleLesson(), replicasLesson(), sentinelsLesson(), clusterLesson(), resizeLesson(), psyncLesson())
+		singleLesson(), replicasLesson(), sentinelsLesson(), clusterLesson(), resizeLesson(), psyncLesson(),
+		arrangeLesson(), deployLesson(), assembleLesson(), operateLesson(),
+	)
 }
 
 // cli returns a command for a node, written for a shell as in the documents.

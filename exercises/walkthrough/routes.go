@@ -63,13 +63,10 @@ func routeLabs() [][]routeLab {
 				"bus/greeting/meet", "clusterwork/half-moved/open", "cluster/six-by-hand/replicas", "cluster/gossip/promoted"),
 		},
 		{
-			on("stories/arrange-replicas", "replication/master-dies/reads-go-on", "operations/tree/star",
-				"operations/switching/leave", "operations/limits/loop"),
-			on("stories/sentinels-at-work", "sentinel/special-server/no-data"),
-			on("stories/build-and-split", "distribution/ring/one-point", "cluster/six-by-hand/chain", "bus/spread/six",
-				"cluster/suspicion/one", "clusterwork/partition/split"),
-			on("stories/operate-a-cluster", "clusterwork/which-replica/equal", "clusterwork/manual-failover/planned",
-				"distribution/proxy/unaware", "clusterwork/no-majority/two"),
+			on(documents.ArrangeID, "heartbeat", "star", "detach", "partial"),
+			on(documents.DeployID, "replica-dies"),
+			on(documents.AssembleID, "slot", "meet", "gossip"),
+			on(documents.OperateID, "suspect", "stranded", "behind", "skew", "proxy", "two-masters"),
 		},
 	}
 }

@@ -1,0 +1,131 @@
+package documents
+
+import (
+	"context"
+	"slices"
+
+	"redislab/exercises/internal/replkit"
+	"redislab/exercises/kit"
+	"redislab/exercises/kit/expect"
+	"redislab/lab"
+	"redislab/lab/message"
+)
+
+// arrangeLesson: node-3 moves through a star and a tree, leaves, returns, and falls behind.
+func arrangeLesson() kit.Exercise {
+	return kit.Exercise{
+		ID: ArrangeID, Chapter: ChapterID,
+		Needs:    []lab.Capability{lab.CanFault},
+		Topology: func() lab.Topology { return replkit.With(lab.OneToMany(2), replkit.NoReplPings()) },
+		Steps:    slices.Concat(starAndTreeSteps(), detachAndSwitchSteps(), laggingReplicaSteps()),
+	}
+}
+
+func starAndTreeSteps() []kit.Step {
+	return []kit.Step{
+		{
+			Name:     "heartbeat",
+			Needs:    psyncNeeds(node2, node3),
+			Look:     []kit.Cmd{infoLines(node1, "replication", "lag")},
+			Messages: []kit.Messages{kit.See(message.Ack).WithRepeats().First(2)},
+			Checks:   []kit.Check{expect.Replicas(node1, 2)},
+		},
+		{
+			Name:     "star",
+			Needs:    psyncNeeds(node2, node3),
+			Commands: []kit.Cmd{cli(node1, "set hello redis"), cli(node2, "get hello")},
+			Messages: []kit.Messages{kit.See(message.Write)},
+			Checks:   []kit.Check{expect.Get(node2, "hello", "redis"), expect.Get(node3, "hello", "redis")},
+		},
+		{
+			Name:  "tree",
+			Needs: append(psyncNeeds(node2), expect.Running(node3)),
+			Commands: []kit.Cmd{
+				cli(node3, "slaveof {host:node-2} {port:node-2}"), cli(node1, "set hello tree"),
+			},
+			Messages: []kit.Messages{kit.See(message.Write)},
+			Checks:   []kit.Check{expect.Follows(node3, node2), expect.Get(node3, "hello", "tree")},
+		},
+	}
+}
+
+func detachAndSwitchSteps() []kit.Step {
+	hasHello := expect.Reply(node3, "1", "EXISTS", "hello")
+	noHello := kit.Unmetf("node-3 doesn't have the key hello", "node-3 上没有键 hello").
+		RepairedBy(cli(node1, "set hello tree"), attach(node3, node1)).Lasting(expect.SyncWithin)
+	return []kit.Step{
+		{
+			Name:     "detach",
+			Needs:    append(psyncNeeds(node2), expect.Running(node3), expect.Needed(hasHello, noHello)),
+			Answer:   expect.Answer("gone", expect.If(hasHello, "kept")),
+			Commands: []kit.Cmd{cli(node3, "slaveof no one"), cli(node3, "get hello"), cli(node3, "set stray 1")},
+			Checks:   []kit.Check{expect.Role(node3, "master"), expect.Get(node3, "stray", "1")},
+		},
+		{
+			Name:     "switch",
+			Needs:    append(psyncNeeds(node2), expect.Running(node3), masterLacksStray()),
+			Answer:   expect.Answer("kept", expect.If(expect.NoKey(node3, "stray"), "gone")),
+			Commands: []kit.Cmd{cli(node3, "slaveof {host:node-1} {port:node-1}")},
+			Look:     []kit.Cmd{cli(node3, "get stray"), cli(node3, "set stray 2")},
+			Messages: []kit.Messages{kit.See(message.PSync, message.Snapshot).Of(node3)},
+			Checks:   []kit.Check{expect.Follows(node3, node1), expect.NoKey(node3, "stray")},
+		},
+	}
+}
+
+func laggingReplicaSteps() []kit.Step {
+	link := plannedCut{[]string{node1}, []string{node3}, lab.ReplicationLink}
+	needs := []kit.Need{
+		link.needNoOtherFault, expect.Running(threeNodes()...), leadsPSync, copiesNode1(node2),
+		link.untilMade(copiesNode1(node3)),
+	}
+	return []kit.Step{
+		{
+			Name:       "partial",
+			Needs:      needs,
+			ResumeNeed: expect.NoFaults,
+			Commands: []kit.Cmd{
+				link.command(), cli(node3, "client kill type master"), cli(node1, "set hello again"), kit.AtLab("heal"),
+			},
+			Messages: []kit.Messages{kit.See(message.PSync, message.Write).Of(node3)},
+			Checks:   []kit.Check{servesPartialResync(), expect.Get(node3, "hello", "again")},
+		},
+		{
+			Name:  "lag",
+			Needs: needs,
+			Commands: []kit.Cmd{
+				link.command(), cli(node1, "set hello newest"), cli(node3, "get hello"),
+			},
+			Look:   []kit.Cmd{infoLines(node1, "replication", "offset")},
+			Checks: []kit.Check{expectOffsetBehind(node3, node1)},
+		},
+		{
+			Name:  "min-replicas",
+			Needs: slices.Concat(needs, []kit.Need{link.needMade}),
+			Commands: []kit.Cmd{
+				cli(node1, "config set min-slaves-to-write 2 min-slaves-max-lag 2"),
+				kit.AtLab("wait 4s"),
+				cli(node1, "set hello safe"),
+			},
+			Look:   []kit.Cmd{infoLines(node1, "replication", "slave")},
+			Checks: []kit.Check{expect.Refused(node1, "NOREPLICAS")},
+		},
+	}
+}
+
+// expectOffsetBehind expects a replica to lack a part of the stream that another node has.
+func expectOffsetBehind(replica, other string) kit.Check {
+	return expect.That(replica+" has a lower offset than "+other, replica+" 的偏移量落后于 "+other,
+		func(ctx context.Context, r *kit.Run) (string, error) {
+			ahead, err := expect.Number(ctx, r, other, "replication", "master_repl_offset")
+			if err != nil {
+				return "", err
+			}
+			behind, err := expect.Number(ctx, r, replica, "replication", "slave_repl_offset")
+			if err != nil {
+				return "", err
+			}
+			seen := r.Say("%s is at %d, %s at %d", "%s 为 %d，%s 为 %d", other, ahead, replica, behind)
+			return seen, expect.ErrorIf(r, behind >= ahead, "it has missed nothing", "它没有漏掉任何写入")
+		})
+}

@@ -1,0 +1,194 @@
+package documents
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/redis/go-redis/v9"
+
+	"redislab/exercises/internal/clusterkit"
+	"redislab/exercises/internal/program"
+	"redislab/exercises/kit"
+	"redislab/exercises/kit/expect"
+	"redislab/lab"
+	"redislab/lab/message"
+)
+
+// The fifth document's key, and its slot.
+const (
+	sampleKey  = "key:test:2"
+	sampleSlot = 9252
+)
+
+// assembleLesson: the learner makes a cluster without redis-cli --cluster, and moves one slot.
+func assembleLesson() kit.Exercise {
+	return clusterkit.LessonWithoutFailures(kit.Exercise{
+		ID: AssembleID,
+		Topology: func() lab.Topology { // news spreads within half the node timeout
+			return clusterkit.WithRestartTimeout(lab.Cluster(6, 0)).Unassembled()
+		},
+		Steps: slices.Concat(assemblySteps(), sampleSlotSteps()),
+	})
+}
+
+func assemblySteps() []kit.Step {
+	running := []kit.Need{expect.NoFaults, expect.Running(sixNodes()...), clusterkit.InClusterMode}
+	var meet []kit.Cmd
+	for _, id := range sixNodes()[1:] {
+		meet = append(meet, cli(node1, "cluster meet {host:"+id+"} {port:"+id+"}"))
+	}
+	allReport := func(field, want string) kit.Check {
+		return expect.EachNode(func(node string) kit.Check { return expect.ClusterInfo(node, field, want) })
+	}
+	return []kit.Step{
+		{
+			Name:   "slot",
+			Needs:  running,
+			Look:   []kit.Cmd{cli(node1, "cluster keyslot "+sampleKey), cli(node2, "cluster keyslot "+sampleKey)},
+			Checks: []kit.Check{expect.Reply(node1, fmt.Sprint(sampleSlot), "CLUSTER", "KEYSLOT", sampleKey)},
+		},
+		{
+			Name:     "meet",
+			Needs:    running,
+			Commands: meet,
+			Messages: []kit.Messages{kit.See(message.Meet).From(node1)},
+			Checks:   []kit.Check{expectAllHaveMet()},
+		},
+		{
+			Name:  "addslots",
+			Needs: slices.Concat(running, clusterkit.Needs(needMembers(sixNodes()...))),
+			Commands: []kit.Cmd{
+				cli(node1, "cluster addslotsrange 0 5461"),
+				cli(node2, "cluster addslotsrange 5462 10922"),
+				cli(node3, "cluster addslotsrange 10923 16383"),
+			},
+			Checks: []kit.Check{allReport("cluster_state", "ok")},
+		},
+		{
+			Name:  "replicate",
+			Needs: healthyCluster(needMembers(sixNodes()...), needThreeMasters, needInCharge(node1, node2, node3)),
+			Commands: []kit.Cmd{
+				program.Replicate(node4, node1), program.Replicate(node5, node2), program.Replicate(node6, node3),
+			},
+			Checks: []kit.Check{expectReplicaForEach()},
+		},
+		{
+			Name:     "gossip",
+			Needs:    healthyCluster(needMembers(sixNodes()...)),
+			Look:     []kit.Cmd{cli(node2, "cluster info | grep ping")},
+			Messages: []kit.Messages{kit.See(message.Ping, message.Pong).Of(node2).WithRepeats().WithGossip().First(2)},
+			Checks:   []kit.Check{expect.ClusterInfo(node2, "cluster_known_nodes", "6")},
+		},
+	}
+}
+
+func sampleSlotSteps() []kit.Step {
+	needs := func(more ...clusterkit.Rule) []kit.Need {
+		return clusterkit.Needs(clusterkit.Healthy, needInCharge(node2, node3), clusterkit.All(more...))
+	}
+	write := "set " + sampleKey + " new"
+	return []kit.Step{
+		{
+			Name:     "migrate",
+			Needs:    needs(needSampleSlotOn(node2)),
+			Commands: moveSampleKey(),
+			Messages: []kit.Messages{kit.See(message.Migrate)},
+			Checks:   []kit.Check{expectSampleKeyOnTarget()},
+		},
+		{
+			Name:     "ask",
+			Needs:    needs(needSampleSlotOn(node2), needSampleKeyMoved),
+			Answer:   expect.Answer("no", expect.If(expectImportedValue("new"), "yes")),
+			Commands: []kit.Cmd{cli(node2, write), clusterCLI(node2, write)},
+			Checks:   []kit.Check{expect.Refused(node2, "ASK"), expectImportedValue("new")},
+		},
+		{
+			Name:  "moved",
+			Needs: needs(needSampleSlotOn(node2, node3), needSampleKeyMoved),
+			Commands: []kit.Cmd{
+				setSampleSlot(node3, "node", node3), setSampleSlot(node2, "node", node3), cli(node2, "get "+sampleKey),
+			},
+			Checks: []kit.Check{expect.HasSlot(node3, sampleSlot), expect.RefusedByAny("MOVED")},
+		},
+	}
+}
+
+func setSampleSlot(node, state, other string) kit.Cmd {
+	return cli(node, fmt.Sprintf("cluster setslot %d %s {id:%s}", sampleSlot, state, other))
+}
+
+func moveSampleKey() []kit.Cmd {
+	return []kit.Cmd{
+		cli(node2, "set "+sampleKey+" value-2"),
+		setSampleSlot(node3, "importing", node2),
+		setSampleSlot(node2, "migrating", node3),
+		cli(node2, "migrate {host:node-3} {port:node-3} "+sampleKey+" 0 5000 replace"),
+	}
+}
+
+// expectAllHaveMet doesn't rely on cluster_known_nodes alone, which also counts unfinished handshakes.
+func expectAllHaveMet() kit.Check {
+	return expect.That("every node knows all six", "每个节点都认识全部六个节点",
+		func(ctx context.Context, r *kit.Run) (string, error) {
+			v, err := expect.ClusterNodes(ctx, r)
+			if err != nil {
+				return "", err
+			}
+			for _, n := range v.Nodes {
+				for _, id := range sixNodes() {
+					member := n.Cluster.Member(id)
+					if member == nil || slices.Contains(member.Flags, "handshake") {
+						return "", r.Errorf("%s doesn't know %s yet", "%s 还不认识 %s", n.ID, id)
+					}
+				}
+			}
+			return expect.ClusterInfo(node6, "cluster_known_nodes", "6").Probe(ctx, r)
+		})
+}
+
+func expectSampleKeyOnTarget() kit.Check {
+	return expect.Reply(node3, "1", "CLUSTER", "COUNTKEYSINSLOT", fmt.Sprint(sampleSlot)).
+		Named("node-3 has 1 key of slot 9252", "node-3 上有槽 9252 的 1 个键")
+}
+
+// expectImportedValue asks the target directly, so that every ASK of the source is the learner's.
+func expectImportedValue(want string) kit.Check {
+	name := kit.Textf("on node-3, %s is %q", "node-3 上 %s 的值是 %q", sampleKey, want)
+	return expect.Is(name.En, name.Zh, want, func(ctx context.Context, r *kit.Run) (value string, err error) {
+		err = r.Call(node3, func(c *redis.Client) redis.Cmder {
+			asking := c.Do(ctx, "ASKING") // the client has one connection
+			if asking.Err() != nil {
+				return asking
+			}
+			get := c.Get(ctx, sampleKey)
+			value = get.Val()
+			return get
+		})
+		return value, err
+	})
+}
+
+func needSampleSlotOn(owners ...string) clusterkit.Rule {
+	return func(_ context.Context, _ *kit.Run, l clusterkit.Layout) error {
+		owner := l.Owner(sampleSlot)
+		if slices.Contains(owners, owner) {
+			return nil
+		}
+		return kit.Unmetf("slot 9252 belongs to %s, but this step needs it on node-2", "槽 9252 属于 %s，但这一步需要它在 node-2 上",
+			owner).RepairedBy(kit.AtLab("open-slot 9252 node-2"), kit.AtLab("fix-slots")).Lasting(clusterkit.CommandTime)
+	}
+}
+
+// needSampleKeyMoved needs the slot to be half moved, unless its move has ended.
+func needSampleKeyMoved(ctx context.Context, r *kit.Run, l clusterkit.Layout) error {
+	if l.Owner(sampleSlot) == node3 {
+		return nil
+	}
+	unmet := kit.Unmetf("slot 9252 isn't half moved any more", "槽 9252 已不在迁移中").
+		RepairedBy(moveSampleKey()...).Lasting(clusterkit.CommandTime)
+	if !l.HasOpen(node2, sampleSlot) || !l.HasOpen(node3, sampleSlot) {
+		return unmet
+	}
+	return expect.Needed(expect.Reply(node2, "0", "CLUSTER", "COUNTKEYSINSLOT", fmt.Sprint(sampleSlot)), unmet)(ctx, r)
+}

@@ -1,0 +1,96 @@
+package documents
+
+import (
+	"context"
+	"slices"
+
+	"redislab/exercises/kit"
+	"redislab/exercises/kit/expect"
+	"redislab/lab"
+	"redislab/lab/message"
+)
+
+const sentinel4 = "sentinel-4"
+
+// deployLesson: four sentinels lose a replica, the master, and then their majority.
+func deployLesson() kit.Exercise {
+	return kit.Exercise{
+		ID: DeployID, Chapter: ChapterID,
+		Topology: func() lab.Topology {
+			return lab.Sentinel(4, 2,
+				lab.Set("quorum", "2"), lab.Set("down-after-milliseconds", "3000"), lab.Set("failover-timeout", "5000"))
+		},
+		Steps: deploySteps(),
+	}
+}
+
+func deploySteps() []kit.Step {
+	master := kit.Role{Name: "master", Default: node1, Candidates: leadingNodes, Follows: true}
+	replica := roleToKill("replica", node3, func(r *kit.Run) []string { return without(threeNodes(), master.In(r)) })
+	victim := roleToKill("victim", node1, func(r *kit.Run) []string { return []string{master.In(r)} })
+	needSurvivor := func(ctx context.Context, r *kit.Run) error {
+		return expect.Running(without(threeNodes(), replica.In(r), victim.In(r))...)(ctx, r)
+	}
+	watching := func(more ...kit.Need) []kit.Need {
+		sentinels := expect.Running(sentinel1, sentinel2, sentinel3, sentinel4)
+		return slices.Concat([]kit.Need{expect.NoFaults, sentinels}, more, []kit.Need{needMonitoring(master)})
+	}
+	stillLeads := expect.Role(master.String(), "master")
+	noMajority := expect.Fails(sentinel1, "NOQUORUM", "SENTINEL", "CKQUORUM", lab.MyMaster).In(expect.GossipWithin)
+	return []kit.Step{
+		{
+			Name:     "replica-dies",
+			Roles:    []kit.Role{master, replica},
+			Needs:    watching(needOthersRunning(replica.String()), needOneMaster(master.String(), reconfigureTime)),
+			Answer:   expect.Answer("promote", expect.If(stillLeads, "mark")),
+			Commands: []kit.Cmd{kit.AtLab("kill " + replica.String())},
+			Look:     []kit.Cmd{cli(sentinel1, "sentinel replicas mymaster | grep s_down")},
+			Checks:   []kit.Check{expectReplicaMarkedDown(replica), stillLeads},
+		},
+		{
+			Name:     "master-dies",
+			Roles:    []kit.Role{master, replica, victim},
+			Needs:    watching(needSurvivor, needPromotableReplica(master)),
+			Commands: []kit.Cmd{kit.AtLab("kill " + victim.String())},
+			Messages: []kit.Messages{kit.See(message.LeaderVote).First(4), kit.See(message.Promote).First(1)},
+			Checks:   []kit.Check{expect.Down(victim.String()), expectSentinelsNameSuccessor(victim)},
+		},
+		{
+			Name:   "majority",
+			Roles:  []kit.Role{master},
+			Needs:  []kit.Need{expect.NoFaults, expect.Running(sentinel1, sentinel2), needMonitoring(master)},
+			Answer: expect.Answer("yes", expect.If(noMajority, "no")),
+			Commands: []kit.Cmd{
+				kit.AtLab("kill sentinel-3 sentinel-4"), kit.AtLab("wait 5s"), cli(sentinel1, "sentinel ckquorum mymaster"),
+			},
+			Checks: []kit.Check{noMajority},
+		},
+	}
+}
+
+// roleToKill follows its candidates until its node is down.
+func roleToKill(name, usual string, candidates func(*kit.Run) []string) kit.Role {
+	role := kit.Role{Name: name, Default: usual, Follows: true}
+	role.Candidates = func(_ context.Context, r *kit.Run) ([]string, error) {
+		taken := kit.Key[string](name).Or(r, "")
+		if taken != "" && !isRunning(r, taken) {
+			return nil, nil
+		}
+		return candidates(r), nil
+	}
+	return role
+}
+
+func expectReplicaMarkedDown(replica kit.Role) kit.Check {
+	name := kit.Textf("sentinel-1 marks %s as s_down", "sentinel-1 把 %s 标记为 s_down", replica.String())
+	return expect.That(name.En, name.Zh, func(ctx context.Context, r *kit.Run) (string, error) {
+		replicas, err := expect.SentinelReplicas(ctx, r, sentinel1, lab.MyMaster)
+		if err != nil {
+			return "", err
+		}
+		fields := replicas[replica.In(r)]
+		seen := "flags: " + fields["flags"]
+		r.Cite(ctx, seen, "")
+		return seen, expect.ErrorIf(r, !expect.HasFlag(fields, "s_down"), "not s_down yet", "还没有主观下线")
+	}).In(expect.GossipWithin)
+}

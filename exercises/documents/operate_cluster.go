@@ -1,0 +1,209 @@
+package documents
+
+import (
+	"context"
+	"slices"
+
+	"redislab/exercises/internal/clusterkit"
+	"redislab/exercises/kit"
+	"redislab/exercises/kit/expect"
+	"redislab/lab"
+	"redislab/lab/message"
+)
+
+// operateLesson: each shard of a cluster fails over in another way. Then the cluster gets a proxy.
+func operateLesson() kit.Exercise {
+	return clusterkit.LessonWithoutFailures(kit.Exercise{ // its node timeout is short on every backend
+		ID:    OperateID,
+		Needs: []lab.Capability{lab.CanFault},
+		Topology: func() lab.Topology {
+			return clusterkit.WithGossipTimeout(clusterkit.SixNodesPlusReplica()).With(
+				lab.Set(clusterkit.ValidityFactorDirective, "0"),   // a replica stays electable while the learner reads
+				lab.Set(clusterkit.MigrationBarrierDirective, "2"), // node-1 keeps both replicas
+			)
+		},
+		Steps: slices.Concat(rackSteps(), rankSteps(), upkeepSteps(), []kit.Step{proxyStep(), twoMastersStep()}),
+	})
+}
+
+// rackSteps cut node-3 and its replica off from the others.
+func rackSteps() []kit.Step {
+	link := plannedCut{[]string{node1}, []string{node3}, lab.BusLink}
+	rack := plannedCut{[]string{node3, node4}, []string{node1, node2, node5, node6, node7}, lab.AnyClass}
+	needs := func(cut plannedCut, more ...kit.Need) []kit.Need {
+		return append([]kit.Need{
+			cut.needNoOtherFault, expect.Running(node4), expect.Running(rack.otherSide...),
+			despiteFaults(needInCharge(node1, node2)),
+		}, more...)
+	}
+	shard := despiteFaults(needInCharge(node3), needReplicasOf(node3, node4))
+	staysTrusted := expect.Considers(node2, node3, lab.HealthOK)
+	staysReplica := expect.Role(node4, "slave")
+	return []kit.Step{
+		{
+			Name:     "suspect",
+			Needs:    needs(link, expect.Running(node3), shard),
+			Answer:   expect.Answer("yes", expect.If(staysReplica, "no")),
+			Commands: []kit.Cmd{link.command()},
+			Look:     []kit.Cmd{cli(node1, "cluster nodes | grep fail")},
+			Messages: []kit.Messages{kit.See(message.Suspicion).From(node1).First(1)},
+			Checks:   []kit.Check{expectHealth(node1, node3, lab.HealthPFail), staysTrusted},
+		},
+		{
+			Name:     "fail",
+			Needs:    needs(rack, expect.Running(node3), shard),
+			Commands: []kit.Cmd{rack.command()},
+			Look:     []kit.Cmd{cli(node2, "cluster nodes | grep fail")},
+			Messages: []kit.Messages{kit.See(message.Fail)},
+			Checks:   []kit.Check{expectHealth(node2, node3, lab.HealthFail)},
+		},
+		{
+			Name:     "stranded",
+			Needs:    needs(rack, shard, rack.needMade),
+			Answer:   expect.Answer("yes", expect.If(staysReplica, "no")),
+			Commands: []kit.Cmd{kit.AtLab("kill " + node3)},
+			Look:     []kit.Cmd{cli(node4, "cluster nodes | grep master")},
+			Checks:   []kit.Check{expectHealth(node4, node3, lab.HealthPFail), staysReplica},
+		},
+		{
+			Name:     "heal",
+			Needs:    needs(rack, ifRunning(node3, shard), needStillDead(node3)),
+			Commands: []kit.Cmd{kit.AtLab("heal")},
+			Messages: []kit.Messages{kit.See(message.Vote)},
+			Checks: []kit.Check{
+				expect.Role(node4, "master").In(clusterkit.ElectionTimeout), expect.ClusterInfo(node1, "cluster_state", "ok"),
+			},
+		},
+	}
+}
+
+// rankSteps let the two replicas of node-1 compete.
+func rankSteps() []kit.Step {
+	link := plannedCut{[]string{node1}, []string{node7}, lab.ReplicationLink}
+	shard := despiteFaults(needInCharge(node1), needReplicasOf(node1, node5, node7))
+	others := expect.Running(node2, node4, node5, node6, node7)
+	return []kit.Step{
+		{
+			Name:     "behind",
+			Needs:    []kit.Need{link.needNoOtherFault, others, expect.Running(node1), shard},
+			Do:       restartAsReplica(node3),
+			Commands: []kit.Cmd{link.command(), clusterCLI(node1, "set hello redis")},
+			Messages: []kit.Messages{kit.See(message.Write).Of(node5)},
+			Checks:   []kit.Check{clusterkit.Stored("hello"), expectOffsetBehind(node7, node5)},
+		},
+		{
+			Name: "elect",
+			Needs: []kit.Need{
+				link.needNoOtherFault, others, expect.Running(node3), ifRunning(node1, shard), ifRunning(node1, link.needMade),
+			},
+			Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
+			Messages: []kit.Messages{kit.See(message.VoteRequest, message.Vote)},
+			Checks: []kit.Check{
+				expect.OneIsMaster(node5, node7).In(clusterkit.ElectionTimeout),
+				expect.ClusterInfo(node2, "cluster_state", "ok"),
+			},
+		},
+	}
+}
+
+func upkeepSteps() []kit.Step {
+	const tagSlot = "6093" // of "hot"
+	owner := clusterkit.OwnerRole("hot-master", node2, lab.SlotOf("hot"))
+	heal := func(_ context.Context, r *kit.Run) error { return r.Lab.Heal() }
+	return []kit.Step{
+		{
+			Name:  "skew",
+			Roles: []kit.Role{owner},
+			Needs: []kit.Need{expect.Running(node2, node3, node4, node5, node6, node7)},
+			Do:    expect.Sequence(heal, restartAsReplica(node1)),
+			Commands: []kit.Cmd{
+				cli(owner.String(), "mset a 1 b 2 c 3"),
+				cli(owner.String(), "mset {hot}a 1 {hot}b 2 {hot}c 3"),
+				cli(owner.String(), "cluster countkeysinslot "+tagSlot),
+			},
+			Look: []kit.Cmd{cli(owner.String(), "cluster getkeysinslot "+tagSlot+" 10")},
+			Checks: []kit.Check{
+				expect.Reply(owner.String(), "3", "EXISTS", "{hot}a", "{hot}b", "{hot}c").
+					Named("one master has all 3 keys", "3 个键都在同一个主节点上"),
+			},
+		},
+		{
+			Name:     "manual",
+			Needs:    healthyCluster(needSameShard(node2, node6)),
+			Do:       awaitReplicasInSync,
+			Answer:   expect.Answer("down", expect.If(expect.Follows(node2, node6), "replica")),
+			Commands: []kit.Cmd{cli(node6, "cluster failover")},
+			Messages: []kit.Messages{kit.See(message.ManualFailover, message.Vote)},
+			Checks:   []kit.Check{expect.Follows(node2, node6)},
+		},
+	}
+}
+
+func proxyStep() kit.Step {
+	owner := clusterkit.OwnerRole("visits-master", node4, lab.SlotOf("visits"))
+	other := clusterkit.OtherMasterRole("other-master", node5, owner)
+	return kit.Step{
+		Name:  "proxy",
+		Roles: []kit.Role{owner, other, clusterkit.ProxyPortRole()},
+		Needs: healthyCluster(),
+		Do: func(_ context.Context, r *kit.Run) error {
+			_, err := clusterkit.StartProxy(r)
+			return err
+		},
+		Commands: []kit.Cmd{cli(other.String(), "incr visits"), kit.AtLab("redis-cli -p {val:proxy-port} incr visits")},
+		Look:     []kit.Cmd{kit.AtLab("redis-cli -p {val:proxy-port} get hello")},
+		Checks:   []kit.Check{expect.Both(clusterkit.Stored("visits"), expectProxyUsed())},
+	}
+}
+
+func twoMastersStep() kit.Step {
+	survivor := clusterkit.OwnerRole("survivor", node5, lab.SlotOf("hello"))
+	first := clusterkit.OwnerRole("first-victim", node6, lab.SlotOf("hot"))
+	second := clusterkit.OwnerRole("second-victim", node4, lab.SlotCount-1)
+	needOthers := func(ctx context.Context, r *kit.Run) error {
+		return expect.Running(without(append(sixNodes(), node7), first.In(r), second.In(r))...)(ctx, r)
+	}
+	suspected := func(node string) kit.Check { return expectHealth(survivor.String(), node, lab.HealthPFail) }
+	isDown := expect.ClusterInfo(survivor.String(), "cluster_state", "fail")
+	return kit.Step{
+		Name:  "two-masters",
+		Roles: []kit.Role{survivor, first, second},
+		Needs: []kit.Need{expect.NoFaults, needOthers},
+		Do: func(_ context.Context, r *kit.Run) error {
+			r.Lab.StopProxy()
+			return nil
+		},
+		Answer:   expect.Answer("both", expect.If(isDown, "none")),
+		Commands: []kit.Cmd{kit.AtLab("kill " + first.String() + " " + second.String())},
+		Look:     []kit.Cmd{cli(survivor.String(), "get hello")},
+		Checks:   []kit.Check{expect.OfRole(first, suspected), expect.OfRole(second, suspected), isDown},
+	}
+}
+
+func expectHealth(observer, node string, want lab.Health) kit.Check {
+	return expect.Considers(observer, node, want).In(clusterkit.ElectionTimeout)
+}
+
+func expectProxyUsed() kit.Check {
+	return expect.That("the proxy has passed a command on", "代理转发了一条命令",
+		func(ctx context.Context, r *kit.Run) (string, error) {
+			proxy := r.View(ctx).Proxy
+			if proxy == nil || proxy.Node == "" {
+				return "", r.Errorf("no command has gone through the proxy", "还没有命令经过代理")
+			}
+			return r.Say("the proxy sent %s to %s", "代理把 %s 发给了 %s", proxy.Command, proxy.Node), nil
+		})
+}
+
+// restartAsReplica returns an action that brings back a master that has been replaced.
+func restartAsReplica(node string) expect.Action {
+	return func(ctx context.Context, r *kit.Run) error {
+		if isRunning(r, node) {
+			return nil
+		}
+		if err := r.Lab.MustNode(node).Repair(ctx); err != nil {
+			return err
+		}
+		return expect.Await(expect.ClusterInfo(node, "cluster_state", "ok").In(expect.GossipWithin))(ctx, r)
+	}
+}
