@@ -40,6 +40,7 @@ type Observer struct {
 	seen       Seen
 	lastSentAt time.Time // when a client last sent something
 	outages    outage.Log
+	failedSlot map[string]int // by shard, the slot of the last write that failed
 }
 
 // maxRecordedDials is how many attempts to connect an observer keeps at least.
@@ -178,9 +179,35 @@ func (o *Observer) recordResult(cmd redis.Cmder, sent time.Time, err error) {
 	}
 	kind := goredis.ErrorKind(err)
 	failed := goredis.IsUnavailable(kind) || kind == "other" && strings.HasPrefix(err.Error(), "redis: cluster ") // go-redis knows no master for the slot
+	if failed {
+		o.recordFailedSlot(cmd.Args())
+	}
 	if failed || kind != "other" {
 		o.recordWrite(o.shardOf(cmd.Args()), sent, err, failed)
 	}
+}
+
+func (o *Observer) recordFailedSlot(args []any) {
+	shard := o.shardOf(args)
+	if shard == "" {
+		return
+	}
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if o.failedSlot == nil {
+		o.failedSlot = map[string]int{}
+	}
+	o.failedSlot[shard] = SlotOf(fmt.Sprint(args[1]))
+}
+
+// slotsOfOwner returns all slots that the master of a slot has now, or only that slot if it has no master.
+func slotsOfOwner(v View, slot int) []Slots {
+	for _, owner := range v.SlotOwners() {
+		if view.HasSlot(owner.Slots, slot) {
+			return owner.Slots
+		}
+	}
+	return []Slots{{First: slot, Last: slot}}
 }
 
 // recordWrite records the result of a write, and publishes an event if an outage begins or ends with it.
@@ -249,7 +276,8 @@ func (o *Observer) shardOf(args []any) string {
 // idleClientTTL is how long a View keeps showing a client that has become quiet.
 const idleClientTTL = 3 * time.Second
 
-func (o *Observer) view(now time.Time, byAddr map[string]string) (v ClientView, busy bool) {
+func (o *Observer) view(nodes View, byAddr map[string]string) (v ClientView, busy bool) {
+	now := nodes.At
 	several, slots := len(o.lab.clusterNodes()) > 0, map[string]string{}
 	shards := o.lab.Topology().loadShards
 	if o.generator != nil {
@@ -275,6 +303,9 @@ func (o *Observer) view(now time.Time, byAddr map[string]string) (v ClientView, 
 	}
 	if out := o.outages.LongestOpen(); out != nil {
 		v.Since, v.Tries, v.Slots = out.From, out.Failed, slots[out.Shard]
+		if slot, ok := o.failedSlot[out.Shard]; ok { // slots may have moved since the lab began
+			v.Slots = view.FormatSlots(slotsOfOwner(nodes, slot))
+		}
 		v.FirstFailing = ShardStatus{Slots: v.Slots, Without: out.Duration(now)}
 		if all, _ := o.outages.AllShardsDownTime(max(1, len(slots)), now); all > 0 { // no shard takes any
 			v.Since, v.Slots = now.Add(-all), ""

@@ -33,9 +33,9 @@ func (s *observerSet) list() []*Observer {
 }
 
 // views returns the observed clients that are active.
-func (s *observerSet) views(now time.Time, byAddr map[string]string) (active []ClientView) {
+func (s *observerSet) views(nodes View, byAddr map[string]string) (active []ClientView) {
 	for _, o := range s.list() {
-		if v, busy := o.view(now, byAddr); busy {
+		if v, busy := o.view(nodes, byAddr); busy {
 			active = append(active, v)
 		}
 	}

@@ -41,3 +41,23 @@ func TestClusterClientSendsLaterCommandsToTheirSlots(t *testing.T) {
 		}
 	})
 }
+
+func TestAClientsOutageNamesThePresentSlots(t *testing.T) {
+	inproc.Simulate(t, lab.Cluster(3, 0), func(t *testing.T, l *lab.Lab) {
+		ctx := t.Context()
+		if _, err := l.MoveSlots(ctx, lab.Move{From: "node-1", To: "node-2", Count: 2}); err != nil {
+			t.Fatal(err)
+		}
+		if err := l.MustNode("node-2").Kill(); err != nil {
+			t.Fatal(err)
+		}
+		if l.ClusterClient().Set(ctx, lab.KeyIn(0), 1, 0).Err() == nil {
+			t.Fatal("a write to a dead master has worked")
+		}
+		const want = "0-1,5461-10922"
+		clients := l.View(ctx).Clients
+		if len(clients) != 1 || clients[0].Slots != want {
+			t.Errorf("clients = %+v, want an outage of the slots %s", clients, want)
+		}
+	})
+}
