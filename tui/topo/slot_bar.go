@@ -42,20 +42,48 @@ func (d drawer) slotBar(width int) string {
 		return d.theme.Faint.Render(strings.Repeat("·", width))
 	}
 	var bar strings.Builder
-	for from := 0; from < width; {
-		to, owner := from+1, d.slotOwner(slotAtCell(from, width))
-		for to < width && d.slotOwner(slotAtCell(to, width)) == owner {
-			to++
-		}
-		part := view.Slots{First: slotAtCell(from-1, width), Last: slotAtCell(to, width)}
-		bar.WriteString(d.drawSlotRange(owner, d.rangesIn(owner, part), to-from))
-		from = to
+	parts := d.barParts(width)
+	for _, part := range parts {
+		isElsewhere := func(r view.Slots) bool { return nearestPart(parts, part.owner, r) != part }
+		ranges := slices.DeleteFunc(d.rangesOf(part.owner), isElsewhere)
+		bar.WriteString(d.drawSlotRange(part.owner, ranges, part.width))
 	}
 	return bar.String()
 }
 
-// rangesIn returns an owner's ranges that reach into a part of the bar. There are several if a gap is too small for a cell.
-func (d drawer) rangesIn(owner string, part view.Slots) (ranges []view.Slots) {
+// barPart is a run of cells that have the same owner.
+type barPart struct {
+	owner string
+	slots view.Slots // from the middle of its first cell to the middle of its last
+	width int
+}
+
+func (d drawer) barParts(width int) (parts []barPart) {
+	for cell := range width {
+		slot := slotAtCell(cell, width)
+		owner := d.slotOwner(slot)
+		if cell == 0 || parts[len(parts)-1].owner != owner {
+			parts = append(parts, barPart{owner: owner, slots: view.Slots{First: slot}})
+		}
+		last := &parts[len(parts)-1]
+		last.slots.Last = slot
+		last.width++
+	}
+	return parts
+}
+
+// nearestPart returns the part whose label names a range of an owner. The range may be too small for a cell of its own.
+func nearestPart(parts []barPart, owner string, r view.Slots) barPart {
+	distance := func(p barPart) int {
+		if p.owner != owner {
+			return view.SlotCount
+		}
+		return max(0, p.slots.First-r.Last, r.First-p.slots.Last)
+	}
+	return slices.MinFunc(parts, func(a, b barPart) int { return distance(a) - distance(b) })
+}
+
+func (d drawer) rangesOf(owner string) (ranges []view.Slots) {
 	for _, o := range d.ownedSlots {
 		switch last := len(ranges) - 1; {
 		case d.slotOwner(o.First) != owner:
@@ -65,7 +93,7 @@ func (d drawer) rangesIn(owner string, part view.Slots) (ranges []view.Slots) {
 			ranges = append(ranges, o.Slots)
 		}
 	}
-	return slices.DeleteFunc(ranges, func(r view.Slots) bool { return r.Last < part.First || r.First > part.Last })
+	return ranges
 }
 
 func (d drawer) slotCountLabel(slots []view.Slots) string {

@@ -86,3 +86,12 @@ func TestANewMasterGetsItsOwnColour(t *testing.T) {
 		t.Errorf("colours = %v, want one for each of four masters", colours)
 	}
 }
+
+func TestSlotBarNamesASlotThatHasNoCell(t *testing.T) {
+	v := clusterView(
+		[]view.Slots{{First: 0, Last: 865}, {First: 867, Last: 5460}},
+		[]view.Slots{{First: 866, Last: 866}, {First: 5461, Last: 10922}},
+		[]view.Slots{{First: 10923, Last: 16383}},
+	)
+	wantText(t, drawToString(topo.Stage{}, topo.Scene{View: v}, 78, 12), "node-1 0-865,867-5460", "node-2 866,5461-10922")
+}
