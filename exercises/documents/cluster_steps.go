@@ -97,3 +97,17 @@ func expectReplaced(old kit.Role, key string) kit.Check {
 		return clusterkit.SlotTakenOver(slot, owner.Node).Probe(ctx, r)
 	}).In(clusterkit.ElectionTimeout)
 }
+
+// expectSlotByCRC expects node-1 to name the slot that the formula gives for a key without a hash tag.
+func expectSlotByCRC(key string) kit.Check {
+	name := kit.Textf("%s hashes to slot %d", "%s 属于槽 %d", key, lab.SlotOf(key))
+	return expect.That(name.En, name.Zh, func(ctx context.Context, r *kit.Run) (string, error) {
+		return clusterkit.VerifySlot(ctx, r, key, key)
+	})
+}
+
+func needReplicaForSlotOf(key string) clusterkit.Rule {
+	return func(ctx context.Context, r *kit.Run, l clusterkit.Layout) error {
+		return clusterkit.HasReplica(l.Owner(lab.SlotOf(key)))(ctx, r, l)
+	}
+}

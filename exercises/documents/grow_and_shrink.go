@@ -192,9 +192,6 @@ func leaveSteps() []kit.Step {
 func failoverSteps() []kit.Step {
 	victim := clusterkit.VictimRole(node1, lab.SlotOf("foo"))
 	observer, promoted := clusterkit.OtherMasterRole("observer", node2, victim), promotedRole()
-	returning := clusterkit.Fixed(clusterkit.Role(victim.Name, node1, func(_ *kit.Run, l clusterkit.Layout) []string {
-		return firstFilled(without(l.Members, l.Where(l.Runs)...), l.Members)
-	}))
 	entry := entryRole(promoted)
 	dead, via := victim.String(), entry.String()
 	hasFailed := func(node string) kit.Check { return expect.Considers(observer.String(), node, lab.HealthFail) }
@@ -210,7 +207,7 @@ func failoverSteps() []kit.Step {
 		},
 		{
 			Name:     "recover",
-			Roles:    []kit.Role{returning},
+			Roles:    []kit.Role{returningMemberRole()},
 			Needs:    clusterkit.Needs(clusterkit.HealthyExcept(victim), clusterkit.Replaced(victim), needBothKeys),
 			Answer:   expect.Answer("master", expect.If(expect.LinkUp(dead), "replica")),
 			Commands: []kit.Cmd{program.Server(dead)},

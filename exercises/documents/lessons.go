@@ -48,7 +48,8 @@ const (
 // Lessons returns the chapter's lessons in order.
 func Lessons() []kit.Exercise {
 	return kit.BindTogether(lessonMarkdown,
-		singleLesson(), replicasLesson(), sentinelsLesson(), clusterLesson(), resizeLesson(), psyncLesson(),
+		singleLesson(), replicasLesson(), sentinelsLesson(), clusterLesson(),
+		slotsAndSettingsLesson(), resizeLesson(), psyncLesson(),
 		arrangeLesson(), deployLesson(), assembleLesson(), operateLesson(),
 	)
 }

@@ -1,0 +1,182 @@
+package documents
+
+import (
+	"context"
+	"time"
+
+	"redislab/exercises/internal/clusterkit"
+	"redislab/exercises/internal/program"
+	"redislab/exercises/kit"
+	"redislab/exercises/kit/expect"
+	"redislab/lab"
+	"redislab/lab/message"
+)
+
+// In a new cluster, each of these keys has another master.
+const myKey1, myKey2, myKey3 = "mykey1", "mykey2", "mykey3"
+
+func myKeyMasterRole() kit.Role { return clusterkit.OwnerRole("key-master", node5, lab.SlotOf(myKey1)) }
+
+// keyPlacementSteps bring the dead master back, and compare the three ways to choose a key's server.
+func keyPlacementSteps() []kit.Step {
+	const countMoves = "local n=0 for h=1,1200 do if h%3~=h%4 then n=n+1 end end return n"
+	returning, master := returningMemberRole(), myKeyMasterRole()
+	mostMove := expect.Reply(node2, "900", "EVAL", countMoves, "0").
+		Named("900 of the hashes get another server", "有 900 个哈希值换了节点")
+	ownsKey := func(node string) kit.Check { return expect.HasSlot(node, lab.SlotOf(myKey1)) }
+	return []kit.Step{
+		{
+			Name:     "rejoin",
+			Roles:    []kit.Role{returning},
+			Needs:    clusterkit.Needs(clusterkit.HealthyExcept(returning), clusterkit.Replaced(returning)),
+			Commands: []kit.Cmd{program.Server(returning.String())},
+			Checks:   []kit.Check{expect.LinkUp(returning.String()).In(expect.GossipWithin)},
+		},
+		{
+			Name:   "modulo",
+			Needs:  healthyCluster(needMembers(sixNodes()...)),
+			Answer: expect.Answer("quarter", expect.If(mostMove, "most")),
+			Look:   []kit.Cmd{cli(node2, `eval "`+countMoves+`" 0`)},
+			Checks: []kit.Check{mostMove},
+		},
+		sortedSetRingStep(),
+		{
+			Name:   "slots",
+			Roles:  []kit.Role{master},
+			Needs:  healthyCluster(needMembers(sixNodes()...)),
+			Look:   []kit.Cmd{kit.At(node1, "cluster keyslot "+myKey1)},
+			Checks: []kit.Check{expectSlotByCRC(myKey1), expect.OfRole(master, ownsKey)},
+		},
+	}
+}
+
+// sortedSetRingStep has the learner keep a consistent hash ring in a sorted set.
+func sortedSetRingStep() kit.Step {
+	master := clusterkit.OwnerRole("ring-master", node2, lab.SlotOf("ring"))
+	id := master.String()
+	lookUp := kit.At(id, "zrangebyscore ring 100 +inf limit 0 1")
+	return kit.Step{
+		Name:     "ring",
+		Roles:    []kit.Role{master},
+		Needs:    healthyCluster(),
+		Commands: []kit.Cmd{kit.At(id, "zadd ring 400 A 800 B 1200 C"), lookUp, kit.At(id, "zrem ring A"), lookUp},
+		Checks: []kit.Check{
+			expect.Reply(id, "[B]", "ZRANGEBYSCORE", "ring", "100", "+inf", "LIMIT", "0", "1").
+				Named("hash 100 now belongs to B", "哈希值 100 现在归 B"),
+		},
+	}
+}
+
+func severalMastersSteps() []kit.Step {
+	master := myKeyMasterRole()
+	replica := clusterkit.Role("key-replica", node1, func(r *kit.Run, l clusterkit.Layout) []string {
+		return l.Replicas(master.In(r))
+	})
+	id := replica.String()
+	read := kit.At(id, "get "+myKey1)
+	return []kit.Step{
+		{
+			Name:     "masters",
+			Roles:    []kit.Role{master},
+			Needs:    healthyCluster(),
+			Commands: []kit.Cmd{program.Each(3, clusterCLI(master.String(), "set mykey$i v$i"))},
+			Checks:   []kit.Check{clusterkit.Stored(myKey1), clusterkit.Stored(myKey2), clusterkit.Stored(myKey3)},
+		},
+		{
+			Name:     "replica-read",
+			Roles:    []kit.Role{master, replica},
+			Needs:    healthyCluster(clusterkit.HasKey(myKey1, "v1"), needReplicaForSlotOf(myKey1)),
+			Answer:   expect.Answer("value", expect.If(expect.Moved(id, master.String(), "GET", myKey1), "moved")),
+			Commands: []kit.Cmd{read, kit.At(id, "readonly"), read, kit.At(id, "readwrite")},
+			Checks:   []kit.Check{expect.RefusedByAny("MOVED"), expect.Called(id, "get", 1)},
+		},
+	}
+}
+
+func pingPongSteps() []kit.Step {
+	needs := healthyCluster(needMembers(sixNodes()...))
+	countPings := cli(node2, "cluster info | grep ping_sent")
+	return []kit.Step{
+		{
+			Name:  "gossip",
+			Needs: needs,
+			Look:  []kit.Cmd{cli(node2, "cluster nodes | grep myself")},
+			Messages: []kit.Messages{
+				kit.See(message.Ping, message.Pong).Of(node2).WithRepeats().WithGossip().First(2).In(expect.GossipWithin),
+			},
+			Checks: []kit.Check{expect.ClusterInfo(node2, "cluster_known_nodes", "6")},
+		},
+		{
+			Name:   "ping-rate",
+			Needs:  needs,
+			Answer: expect.AnswerWhen("ten", "one", pingsOnEveryTick),
+			Look:   []kit.Cmd{countPings, kit.AtLab("wait 5s"), countPings},
+			Checks: []kit.Check{expect.BusMessagesRise(node2, "ping_sent")},
+		},
+	}
+}
+
+// pingsOnEveryTick reports whether node-2 sends about ten pings a second, or more.
+func pingsOnEveryTick(ctx context.Context, r *kit.Run) (bool, error) {
+	const minTicks = 9
+	before, err := expect.BusMessages(ctx, r, node2, "ping_sent")
+	if err != nil {
+		return false, err
+	}
+	if err := r.Sleep(ctx, time.Second); err != nil {
+		return false, err
+	}
+	now, err := expect.BusMessages(ctx, r, node2, "ping_sent")
+	return now-before >= minTicks, err
+}
+
+func redirectedReadSteps() []kit.Step {
+	master := myKeyMasterRole()
+	other := clusterkit.OtherMasterRole("not-key-master", node2, master)
+	return []kit.Step{{
+		Name:     "redirect",
+		Roles:    []kit.Role{master, other},
+		Needs:    healthyCluster(clusterkit.HasKey(myKey1, "v1")),
+		Commands: []kit.Cmd{cli(other.String(), "get "+myKey1), clusterCLI(other.String(), "get "+myKey1)},
+		Checks:   []kit.Check{expect.RefusedByAny("MOVED"), expect.CalledOnAny("get")},
+	}}
+}
+
+// suspectAndElectSteps kill a replica first, so that no election hides how a failure is detected.
+func suspectAndElectSteps() []kit.Step {
+	slot := lab.SlotOf(myKey2)
+	replica := doomedMemberRole("lost-replica", node6, func(_ *kit.Run, l clusterkit.Layout) []string {
+		replicas := without(l.Members, l.Masters()...)
+		return firstFilled(without(replicas, l.Replicas(l.Owner(slot))...), replicas)
+	})
+	master := doomedMemberRole("lost-master", node3, func(_ *kit.Run, l clusterkit.Layout) []string {
+		return []string{l.Owner(slot)}
+	})
+	observer := clusterkit.OtherMasterRole("observer", node2, replica)
+	hasFailed := func(node string) kit.Check { return expect.Considers(observer.String(), node, lab.HealthFail) }
+	needOneDownAtMost := func(ctx context.Context, r *kit.Run, l clusterkit.Layout) error {
+		if l.Runs(master.In(r)) && !l.Runs(replica.In(r)) {
+			return clusterkit.HealthyExcept(replica)(ctx, r, l)
+		}
+		return clusterkit.HealthyExcept(master)(ctx, r, l)
+	}
+	return []kit.Step{
+		{
+			Name:     "suspect",
+			Roles:    []kit.Role{replica, observer},
+			Needs:    clusterkit.Needs(clusterkit.HealthyExcept(replica)),
+			Commands: []kit.Cmd{kit.AtLab("kill " + replica.String())},
+			Messages: []kit.Messages{kit.See(message.Suspicion).First(2), kit.See(message.Fail).First(1)},
+			Checks:   []kit.Check{expect.OfRole(replica, hasFailed).In(clusterkit.ElectionTimeout)},
+		},
+		{
+			Name:     "elect",
+			Roles:    []kit.Role{clusterkit.Fixed(replica), master},
+			Needs:    clusterkit.Needs(needOneDownAtMost),
+			Do:       awaitReplicasInSync,
+			Commands: []kit.Cmd{program.Server(replica.String()), kit.AtLab("kill " + master.String())},
+			Messages: []kit.Messages{kit.See(message.VoteRequest, message.Vote)},
+			Checks:   []kit.Check{expectReplaced(master, myKey2)},
+		},
+	}
+}
