@@ -76,7 +76,10 @@ func (m Messages) selects(h message.Header, r *Run) bool {
 	return fits(m.from, h.From) && fits(m.to, h.To) && !slices.ContainsFunc(m.ends, isAbsent)
 }
 
+// RecordMessages starts the lab with lab.RecordMessages even if no step has Messages.
+func RecordMessages() Option { return func(r *Runner) { r.recordsMessages = true } }
+
 // showsMessages reports whether the lab has to record messages.
 func (ex Exercise) showsMessages() bool {
-	return ex.Free || slices.ContainsFunc(ex.Steps, func(s Step) bool { return len(s.Messages) > 0 })
+	return slices.ContainsFunc(ex.Steps, func(s Step) bool { return len(s.Messages) > 0 })
 }

@@ -51,11 +51,12 @@ const unsolvedWatchTime = 100 * time.Millisecond
 // Runner takes one exercise through its steps. Call its methods one at a time; only Lab, Measures and Close may be
 // called at any time.
 type Runner struct {
-	exercise       Exercise
-	backend        lab.Backend
-	mode           Mode
-	lang           Lang
-	adjustTopology func(lab.Topology) lab.Topology
+	exercise        Exercise
+	backend         lab.Backend
+	mode            Mode
+	lang            Lang
+	adjustTopology  func(lab.Topology) lab.Topology
+	recordsMessages bool
 
 	mu                sync.Mutex
 	run               *Run
@@ -143,7 +144,7 @@ func (r *Runner) Start(ctx context.Context) error {
 		topo = r.adjustTopology(topo)
 	}
 	opts := []lab.Option{lab.HoldFailoversUntilReady()}
-	if r.exercise.showsMessages() {
+	if r.recordsMessages || r.exercise.showsMessages() {
 		opts = append(opts, lab.RecordMessages())
 	}
 	if r.exercise.From != nil {

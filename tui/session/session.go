@@ -56,6 +56,9 @@ func NewRegistry() *Registry { return &Registry{sessions: map[*Session]bool{}} }
 
 // Open returns a session on a backend. The session owns the backend and closes it.
 func (r *Registry) Open(ex kit.Exercise, b lab.Backend, mode kit.Mode, l kit.Lang, opts ...kit.Option) *Session {
+	if ex.Free { // the learner may ask for the messages at any time
+		opts = append(slices.Clip(opts), kit.RecordMessages())
+	}
 	s := &Session{Runner: kit.New(ex, b, mode, l, opts...), backend: b, reg: r, journal: new(savedtest.Journal)}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	r.mu.Lock()

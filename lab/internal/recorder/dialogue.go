@@ -42,8 +42,9 @@ func (r *Recorder) readFrame(d *dialogue, h message.Header, f frame) {
 	}
 	h.IsRepeat = d.isRepeat(h, f)
 	if h.Kind == message.LeaderVote && !h.IsReply {
-		words := f.words()
-		r.names.learn(words[len(words)-1], h.From)
+		for _, word := range f.words() { // the candidate's run ID is among them
+			r.names.learn(word, h.From)
+		}
 	}
 	if h.IsReply && isReceipt(h.Kind, f) {
 		h.Kind = message.Other
