@@ -94,17 +94,22 @@ LESSON_replicated = replication/first-write
 LESSON_sentinel = sentinel/failover
 LESSON_cluster = cluster/tour
 TOPOLOGY_LESSON = $(or $(LESSON_$(TOPOLOGY)),$(error TOPOLOGY must be single, replicated, sentinel or cluster))
+# The number of a document whose main route is played instead.
+DOCUMENT =
+WALKTHROUGH = $(if $(DOCUMENT),document-$(DOCUMENT:document-%=%),$(TOPOLOGY_LESSON))
 # The image whose server the nodes run, instead of the lab's. Only the command line sets it, since many CI jobs export an IMAGE.
 IMAGE =
 CONTAINER_BACKEND = --backend $(if $(IMAGE),docker-redis --server $(IMAGE),docker)
 
-containers: build ## walk through a topology in containers: TOPOLOGY=single, replicated, sentinel or cluster; IMAGE=redis:8
-	@./bin/redislab run $(CONTAINER_BACKEND) $(ARGS) $(TOPOLOGY_LESSON)
+containers: build ## a walkthrough in containers: DOCUMENT=1 to 5, or TOPOLOGY=single, replicated, sentinel or cluster; IMAGE=redis:8
+	@./bin/redislab run $(CONTAINER_BACKEND) $(ARGS) $(if $(DOCUMENT),--main-route )$(WALKTHROUGH)
 	@echo
 	@echo "The lab has removed its containers. To take the steps yourself:"
-	@echo "  bin/redislab $(CONTAINER_BACKEND) $(TOPOLOGY_LESSON)"
+	@echo "  bin/redislab $(CONTAINER_BACKEND) $(WALKTHROUGH)"
+ifeq ($(DOCUMENT),)
 	@echo "To keep the nodes running:"
 	@echo "  bin/redislab up $(TOPOLOGY:replicated=one-to-one) $(CONTAINER_BACKEND)"
+endif
 
 # `go doc ./node/testset` says how a test names its set.
 test: ## run the tests that need only Go, with every lesson in simulated time (PKG=./lab TESTFLAGS=-v)

@@ -60,9 +60,9 @@ func (s Step) IsPassed(l Learner) bool {
 }
 
 // Counts reports whether one of the section's steps counts as passed. On a main route, all of them count for a learner
-// who has finished the section's long version.
+// who has finished another version of the section.
 func (s Section) Counts(step Step, l Learner) bool {
-	return step.IsPassed(l) || Section{Steps: s.longSteps}.IsDone(l)
+	return step.IsPassed(l) || Section{Steps: s.longSteps}.IsDone(l) || Section{Steps: s.releasedSteps}.IsDone(l)
 }
 
 // Progress returns how many of the section's steps the learner has passed, of those that can run.

@@ -40,7 +40,8 @@ type Section struct {
 	// Deeper lists whole lessons with the material that a main route leaves out. Only Routes sets it.
 	Deeper []*kit.Exercise
 
-	longSteps []Step // on a main route, the Steps that the section has in Documents
+	// On a main route, the section's other versions: that of Documents, and that of an earlier release.
+	longSteps, releasedSteps []Step
 }
 
 // Step is a step of a lesson.

@@ -60,7 +60,7 @@ type place struct {
 func (m *Model) ownPlace(d walkthrough.Document, lessonID string) (p place, ok bool) {
 	history := m.cfg.KeptLabs.Of(lessonID)
 	current := history.Current()
-	if !current.Exists() {
+	if !current.Exists() || current.IsFormerEnd {
 		return p, false
 	}
 	at, ok := d.PositionOf(lessonID, history.StepIndex(current.Start()))
@@ -142,7 +142,7 @@ func (m *Model) placeToContinue() (p place, ok bool) {
 		return p, false
 	}
 	d, ok := walkthrough.FindRoute(last.Document)
-	at := walkthrough.Position{Section: last.Section, Step: last.Step}
+	at := walkthrough.Position{Section: last.Section} // the section may have had other steps in an earlier release
 	if !ok || !d.Has(at) {
 		return p, false
 	}

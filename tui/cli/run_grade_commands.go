@@ -48,6 +48,7 @@ type runFlags struct {
 	scorePath     string
 	junitPath     string
 	strict        bool
+	mainRoute     bool
 	runs          int
 	seed          uint64
 	chosenBackend backend
@@ -66,6 +67,7 @@ func runCommand(root *settings) *cobra.Command {
 			"With a COMMAND, one scenario plays while COMMAND runs, counting from its first Redis command. If COMMAND fails, run exits with\n" +
 			"its status. No time limit applies unless you set --timeout.\n" + programHelp,
 		Example: "  redislab run all\n  redislab run --mode do --backend redis replication\n  redislab run --json single/first-node\n" +
+			"  redislab run --main-route document-4\n" +
 			"  redislab run --strict --backend sim --runs 20 --junit report.xml outage.txt\n  redislab run --strict --speed 10 outage.txt -- mvn test",
 		RunE: func(cmd *cobra.Command, words []string) error {
 			junit, err := verdictFile(cmd, "--junit", f.junitPath, isJUnit, words)
@@ -104,6 +106,7 @@ func runCommand(root *settings) *cobra.Command {
 	addSpeedFlag(cmd, &f.settings)
 	addASCIIFlag(cmd, &f.settings)
 	cmd.Flags().BoolVar(&f.asJSON, "json", false, "print the results as one JSON document")
+	cmd.Flags().BoolVar(&f.mainRoute, "main-route", false, "run only the steps of a document that the screen shows")
 	cmd.Flags().StringVar(&f.junitPath, "junit", "", "also write the results to `FILE` as JUnit XML")
 	cmd.Flags().BoolVar(&f.strict, "strict", false, "also fail if a fault was refused, COMMAND missed the faults, or nothing was checked")
 	cmd.Flags().IntVar(&f.runs, "runs", 1, "play each scenario `N` times, on sim with one seed after the other, and report the range of outcomes")
@@ -274,6 +277,11 @@ func (f *runFlags) options(root *settings, words []string) (headless.Options, er
 	var err error
 	if o.Lang, err = f.language(); err != nil {
 		return o, err
+	}
+	if f.mainRoute {
+		if words, err = headless.RouteLessonIDs(words); err != nil {
+			return o, asUsageError(err)
+		}
 	}
 	if o.Lessons, o.Scenarios, err = root.lessonsOf(words); err != nil {
 		return o, err

@@ -1,12 +1,15 @@
 package headless_test
 
 import (
+	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
 	"redislab/exercises"
+	"redislab/exercises/walkthrough"
 	"redislab/tui/headless"
 )
 
@@ -30,5 +33,32 @@ func TestDocumentsNameTheirReleasedLessons(t *testing.T) {
 	}
 	if got.String() != string(want) {
 		t.Errorf("the documents name the lessons\n%s\nwant\n%s", &got, want)
+	}
+}
+
+func TestMainRoutesRunTheStepsOfTheScreen(t *testing.T) {
+	var got, want []string
+	for _, route := range walkthrough.Routes() {
+		for _, section := range route.Sections {
+			for _, step := range section.Steps {
+				want = append(want, step.Lesson.ID+" "+step.Name())
+			}
+		}
+	}
+	ids, routeErr := headless.RouteLessonIDs([]string{"document-1", "all"})
+	lessons, err := headless.MatchLessons(exercises.Chapters(), ids)
+	if err := errors.Join(routeErr, err); err != nil {
+		t.Fatal(err)
+	}
+	for _, ex := range lessons {
+		for _, step := range ex.Steps {
+			got = append(got, ex.ID+" "+step.Name)
+		}
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("steps = %q, want %q", got, want)
+	}
+	if _, err := headless.RouteLessonIDs([]string{"cluster"}); err == nil {
+		t.Error("a chapter has a main route, want an error")
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"redislab/exercises"
 	"redislab/exercises/kit"
 	"redislab/exercises/walkthrough"
+	"redislab/lab/say"
 	"redislab/lab/textfile"
 )
 
@@ -39,6 +40,26 @@ func MatchLessons(chapters []kit.Chapter, words []string) ([]kit.Exercise, error
 		}
 	}
 	return out, nil
+}
+
+// RouteLessonIDs returns the lessons on the main routes of some documents. "all" stands for every document.
+func RouteLessonIDs(words []string) (ids []string, err error) {
+	for _, w := range words {
+		routes := walkthrough.Routes()
+		route, ok := walkthrough.FindRoute(w)
+		if ok {
+			routes = []walkthrough.Document{route}
+		} else if w != "all" {
+			return nil, say.Errorf("%q has no main route: name document-1 to document-%d, or all",
+				"%q 没有主线：请指定 document-1 到 document-%d，或 all", w, len(routes))
+		}
+		for _, d := range routes {
+			for _, ex := range d.Lessons() {
+				ids = append(ids, ex.ID)
+			}
+		}
+	}
+	return ids, nil
 }
 
 func matchWord(chapters []kit.Chapter, w string) []kit.Exercise {

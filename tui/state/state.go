@@ -48,7 +48,7 @@ type Settings struct {
 type WalkPlace struct {
 	Document string `json:"document"`
 	Section  int    `json:"section"` // an index, as Step is within the section
-	Step     int    `json:"step"`
+	Step     int    `json:"step"`    // only earlier releases read it
 }
 
 type progressFile struct {

@@ -35,6 +35,8 @@ type Checkpoint struct {
 	Kind Kind
 	Step int // the index of the step with which the lesson goes on; after the last one, the number of steps
 	At   time.Time
+	// IsFormerEnd means that the lesson ended here in an earlier release. The learner may have gone on in other labs.
+	IsFormerEnd bool
 
 	number int // orders checkpoints, since the machine's clock may go back; 0 for an export
 	size   int64

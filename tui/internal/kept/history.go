@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 
+	"redislab/exercises/documents"
 	"redislab/exercises/kit"
 	"redislab/lab/output"
 	"redislab/node/files"
@@ -34,12 +35,21 @@ func (h *History) savesStartOf(step int) bool {
 	return h.savesEveryStep || step < len(h.Lesson.Steps) && h.Lesson.Steps[step].ResumeNeed != nil
 }
 
-// stepNames returns how file names call each value of Checkpoint.Step.
+const endName = "finished"
+
+// formerLastSteps has the lessons that have grown since a release, with the step after which they ended there. In
+// their folders, endName goes on meaning that place.
+var formerLastSteps = map[string]string{documents.ClusterID: "kill"}
+
+// stepNames returns how new file names call each value of Checkpoint.Step.
 func (h *History) stepNames() (names []string) {
 	for _, s := range h.Lesson.Steps {
 		names = append(names, s.Name)
 	}
-	return append(names, "finished")
+	if _, hasGrown := formerLastSteps[h.Lesson.ID]; hasGrown {
+		return append(names, endName+"-2")
+	}
+	return append(names, endName)
 }
 
 // namePattern matches a checkpoint's number, step, kind and random part.
@@ -62,6 +72,9 @@ func (h *History) List() (all []Checkpoint) {
 			step, c.Kind = parts[2], Kind(parts[3])
 		}
 		c.Step = slices.Index(names, step)
+		if c.Step < 0 && step == endName {
+			c.Step, c.IsFormerEnd = slices.Index(names, formerLastSteps[h.Lesson.ID])+1, true
+		}
 		if c.Step >= 0 {
 			all = append(all, c)
 		}
