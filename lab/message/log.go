@@ -11,6 +11,7 @@ type Log struct {
 	mu            sync.Mutex
 	batch         Batch
 	load          loadDetector
+	hellos        map[string]string // the last one of each sentinel
 	sawUnreadable bool
 }
 
@@ -18,7 +19,7 @@ type Log struct {
 type Batch struct {
 	Lines      Lines // at most 200
 	Heartbeats int
-	Unlisted   int // data under load, and messages for which there was no room
+	Unlisted   int // receipts, data under load, and messages for which there was no room
 }
 
 const maxBatchLines = 200
@@ -32,9 +33,9 @@ func (l *Log) Wants(h Header) bool {
 		isNews := !l.sawUnreadable
 		l.sawUnreadable = true
 		return isNews
-	case h.IsRepeat || h.Kind == Ack || h.Kind == KeepAlive:
+	case isHeartbeat(h):
 		l.batch.Heartbeats++
-	case l.load.isLoad(h) || len(l.batch.Lines) >= maxBatchLines:
+	case h.Kind == Receipt || l.load.isLoad(h) || len(l.batch.Lines) >= maxBatchLines:
 		l.batch.Unlisted++
 	default:
 		return true
@@ -42,13 +43,37 @@ func (l *Log) Wants(h Header) bool {
 	return false
 }
 
+func isHeartbeat(h Header) bool {
+	switch h.Kind {
+	case Ack, KeepAlive, HelloDelivery:
+		return true
+	case Probe, Info:
+		return h.IsRepeat || !h.IsReply
+	}
+	return h.IsRepeat
+}
+
 // Hear implements Listener.
 func (l *Log) Hear(m Message) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if !l.batch.Lines.Merge(m) {
+	switch {
+	case l.batch.Lines.Merge(m):
+	case m.Kind == Hello && l.isKnownHello(m):
+		l.batch.Heartbeats++
+	default:
 		l.batch.Lines = l.batch.Lines.Append(m)
 	}
+}
+
+// isKnownHello reports whether the sentinel has just told another node the same.
+func (l *Log) isKnownHello(m Message) bool {
+	if l.hellos == nil {
+		l.hellos = map[string]string{}
+	}
+	last := l.hellos[m.From]
+	l.hellos[m.From] = m.Text
+	return m.Text == last
 }
 
 // Take returns what the log has heard since the last call.
@@ -63,8 +88,13 @@ func (l *Log) Take() Batch {
 // loadDetector tells a program's writes, which would drown everything else, from a person's without reading them. A
 // program sends many of the same size without a pause.
 type loadDetector struct {
-	bySize   map[int]*burst
+	bursts   map[shape]*burst
 	prunedAt time.Time
+}
+
+type shape struct {
+	to   string
+	size int
 }
 
 type burst struct {
@@ -73,9 +103,9 @@ type burst struct {
 }
 
 const (
-	maxListedOfBurst = 5
+	maxListedOfBurst = 2
 	burstPause       = time.Second
-	maxSizes         = 32 // within pruneInterval
+	maxBursts        = 64 // within pruneInterval
 	pruneInterval    = 10 * time.Second
 )
 
@@ -97,18 +127,19 @@ func (d *loadDetector) isLoad(h Header) bool {
 
 // burstOf returns nil if there are too many.
 func (d *loadDetector) burstOf(h Header) *burst {
-	if b, ok := d.bySize[h.Size]; ok {
+	key := shape{h.To, h.Size}
+	if b, ok := d.bursts[key]; ok {
 		return b
 	}
-	if d.bySize == nil {
-		d.bySize = map[int]*burst{}
+	if d.bursts == nil {
+		d.bursts = map[shape]*burst{}
 	}
 	if h.At.Sub(d.prunedAt) >= pruneInterval {
-		maps.DeleteFunc(d.bySize, func(_ int, b *burst) bool { return h.At.Sub(b.lastAt) >= burstPause })
+		maps.DeleteFunc(d.bursts, func(_ shape, b *burst) bool { return h.At.Sub(b.lastAt) >= burstPause })
 		d.prunedAt = h.At
 	}
-	if len(d.bySize) < maxSizes {
-		d.bySize[h.Size] = new(burst)
+	if len(d.bursts) < maxBursts {
+		d.bursts[key] = new(burst)
 	}
-	return d.bySize[h.Size]
+	return d.bursts[key]
 }

@@ -39,11 +39,11 @@ func TestHeartbeatsAndLoadsAreCounted(t *testing.T) {
 	}
 	send(&log, write, "SET by hand")
 	got := log.Take()
-	if len(got.Lines) != 6 || got.Lines[5].String() != "b ← a  SET by hand" {
-		t.Errorf("lines = %v, want five of the load, and the one by hand", got.Lines)
+	if len(got.Lines) != 3 || got.Lines[2].String() != "b ← a  SET by hand" {
+		t.Errorf("lines = %v, want two of the load, and the one by hand", got.Lines)
 	}
-	if got.Heartbeats != 1000 || got.Unlisted != 995 {
-		t.Errorf("counted %d heartbeats and %d others, want 1000 and 995", got.Heartbeats, got.Unlisted)
+	if got.Heartbeats != 1000 || got.Unlisted != 998 {
+		t.Errorf("counted %d heartbeats and %d others, want 1000 and 998", got.Heartbeats, got.Unlisted)
 	}
 }
 

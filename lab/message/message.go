@@ -17,7 +17,7 @@ import (
 	"redislab/node/cluster/bus"
 )
 
-// Kind says what a message is for. A reply has the kind of its request, unless it is a mere receipt to a sentinel.
+// Kind says what a message is for. A reply has the kind of its request, unless it is a Receipt.
 type Kind string
 
 // The kinds of messages between nodes that keep data.
@@ -42,6 +42,7 @@ const (
 	LeaderVote    Kind = "leader-vote"    // the same with a run ID
 	Promote       Kind = "promote"        // SLAVEOF NO ONE
 	Repoint       Kind = "repoint"        // SLAVEOF with an address
+	Receipt       Kind = "receipt"        // a reply that says only that the request has arrived
 )
 
 // The kinds of messages on the cluster bus.
@@ -69,7 +70,7 @@ func (k Kind) Link() rule.Class {
 	switch k {
 	case Handshake, PSync, Snapshot, Write, Ack, KeepAlive, Migrate:
 		return rule.Replication
-	case Connect, Probe, Info, Hello, HelloDelivery, Opinion, LeaderVote, Promote, Repoint:
+	case Connect, Probe, Info, Hello, HelloDelivery, Opinion, LeaderVote, Promote, Repoint, Receipt:
 		return rule.Sentinel
 	case Other, Unreadable:
 		return rule.AnyClass

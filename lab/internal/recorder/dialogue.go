@@ -47,7 +47,7 @@ func (r *Recorder) readFrame(d *dialogue, h message.Header, f frame) {
 		}
 	}
 	if h.IsReply && isReceipt(h.Kind, f) {
-		h.Kind = message.Other
+		h.Kind = message.Receipt
 	}
 	r.deliver(h, func() message.Message { return describeFrame(h, f, r.names) })
 }
@@ -141,7 +141,7 @@ func isReceipt(request message.Kind, reply frame) bool {
 	case message.Connect, message.Hello, message.Promote, message.Repoint:
 		return reply.head[0] != '-'
 	}
-	return false
+	return string(reply.head) == "+QUEUED\r\n"
 }
 
 // isRepeat reports whether a periodic message has come before, within about three of its periods.
