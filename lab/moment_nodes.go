@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"redislab/lab/backend"
@@ -29,6 +31,8 @@ type savedNode struct {
 
 	// Image is the memory of a running node. Without it, the node starts from its files.
 	Image *backend.Image `json:"image,omitempty"`
+	// ReplicaOf has the arguments of a REPLICAOF that those files lack.
+	ReplicaOf []string `json:"replica_of,omitempty"`
 
 	DiskFiles map[string][]byte `json:"disk_files,omitempty"` // its folder, without the log
 	Folders   []string          `json:"folders,omitempty"`    // those in its folder
@@ -36,6 +40,9 @@ type savedNode struct {
 }
 
 func (s savedNode) isRunning() bool { return s.State == StateUp || s.State == StatePaused }
+
+// replicaOfPattern matches arguments that a server can't take for further options.
+var replicaOfPattern = regexp.MustCompile(`^(no one|[\w:][\w:.-]* \d+)$`)
 
 // isValid reports whether a node that was read from outside has a known state, and files that stay in its folder.
 func (s savedNode) isValid() bool {
@@ -48,6 +55,9 @@ func (s savedNode) isValid() bool {
 		if !filepath.IsLocal(name) {
 			return false
 		}
+	}
+	if len(s.ReplicaOf) > 0 && !replicaOfPattern.MatchString(strings.Join(s.ReplicaOf, " ")) {
+		return false
 	}
 	return s.isRunning() || s.State == StateStopped || s.State == StateKilled
 }

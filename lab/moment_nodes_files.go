@@ -13,6 +13,7 @@ import (
 	"redislab/lab/internal/goredis"
 	"redislab/lab/internal/nodeconf"
 	"redislab/lab/say"
+	"redislab/node/config/confline"
 	"redislab/node/resp"
 )
 
@@ -32,9 +33,45 @@ func saveThroughFiles(ctx context.Context, nodes []*Node, purpose momentPurpose)
 		if err != nil {
 			return nil, n.copyError(err)
 		}
+		if purpose == forCheckpoint {
+			saved.ReplicaOf, err = n.unsavedReplicaOf(ctx)
+		}
+		if err != nil {
+			return nil, n.copyError(err)
+		}
 		all[n.ID()] = saved
 	}
 	return all, nil
+}
+
+// unsavedReplicaOf returns the arguments of REPLICAOF for the node's present role, or nil if its files have that role.
+func (n *Node) unsavedReplicaOf(ctx context.Context) ([]string, error) {
+	if n.spec.Sentinel || n.spec.Cluster || n.State() != StateUp {
+		return nil, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, saveTimeout)
+	defer cancel()
+	conn := n.adminConn()
+	defer conn.Close()
+	replies, err := conn.Do(ctx, []string{"CONFIG", "GET", "slaveof"})
+	if err != nil {
+		return nil, err
+	}
+	pair := replies[0].Strings()
+	if len(pair) != 2 { // CONFIG was renamed
+		return nil, nil
+	}
+	const none = "no one"
+	present, inFile := cmp.Or(pair[1], none), none
+	for line := range confline.All(n.readConfig()) {
+		if line.Name() == "replicaof" || line.Name() == "slaveof" {
+			inFile = strings.Join(line.Args(), " ")
+		}
+	}
+	if present == inFile || !replicaOfPattern.MatchString(present) {
+		return nil, nil
+	}
+	return strings.Fields(present), nil
 }
 
 // saveSnapshot sends SAVE to a node that runs and has data. For a checkpoint, it fails if the files would be stale.

@@ -118,6 +118,9 @@ func (s savedNode) start(ctx context.Context, n *Node, oldDir string) error {
 		image.Config = replaceDir(image.Config, oldDir, n.lab.dir)
 		n.startImage = &image
 	}
+	if len(s.ReplicaOf) > 0 { // as an option, so that the node's next restart forgets it
+		return n.launch(ctx, append([]string{"--replicaof"}, s.ReplicaOf...)...)
+	}
 	return n.launch(ctx)
 }
 

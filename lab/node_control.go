@@ -56,13 +56,13 @@ func (l *Lab) unregisterNode(n *Node) {
 	}
 }
 
-func (n *Node) launch(ctx context.Context) error {
+func (n *Node) launch(ctx context.Context, options ...string) error {
 	n.process.Lock()
 	defer n.process.Unlock()
-	return n.launchLocked(ctx)
+	return n.launchLocked(ctx, options...)
 }
 
-func (n *Node) launchLocked(ctx context.Context) error {
+func (n *Node) launchLocked(ctx context.Context, options ...string) error {
 	isNewPod, err := n.prepareAddress()
 	if err != nil {
 		return err
@@ -70,7 +70,7 @@ func (n *Node) launchLocked(ctx context.Context) error {
 	if err := n.prepareRestart(ctx, isNewPod); err != nil {
 		return err
 	}
-	if err := n.startInstance(ctx, nil); err != nil {
+	if err := n.startInstance(ctx, options); err != nil {
 		if settingErr := n.spec.ExplainRefusal(err, n.Logs()); settingErr != nil {
 			return say.Errorf("node %s: %w", "%s：%w", n.spec.ID, settingErr)
 		}
