@@ -8,6 +8,7 @@ import (
 
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/internal/program"
+	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -25,7 +26,10 @@ func tourLesson() kit.Exercise {
 		},
 		Short: func(t lab.Topology) lab.Topology { return t },
 		Begin: clusterkit.FillMasters,
-		Steps: []kit.Step{tourKeySlotStep(), tourHashTagsStep(), tourKillMasterStep(), tourRejoinStep(), tourAskRedirectStep(), tourReshardStep()},
+		Steps: replkit.NeedingLogins([]kit.Step{
+			tourKeySlotStep(), tourHashTagsStep(), tourKillMasterStep(), tourRejoinStep(),
+			tourAskRedirectStep(), tourReshardStep(),
+		}),
 	})
 }
 

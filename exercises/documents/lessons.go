@@ -13,6 +13,7 @@ import (
 	"embed"
 
 	"redislab/exercises/internal/program"
+	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 )
 
@@ -47,6 +48,14 @@ const (
 
 // Lessons returns the chapter's lessons in order.
 func Lessons() []kit.Exercise {
+	lessons := boundLessons()
+	for i := range lessons {
+		lessons[i].Steps = replkit.NeedingLogins(lessons[i].Steps)
+	}
+	return lessons
+}
+
+func boundLessons() []kit.Exercise {
 	return kit.BindTogether(lessonMarkdown,
 		singleLesson(), replicasLesson(), sentinelsLesson(), clusterLesson(),
 		slotsAndSettingsLesson(), resizeLesson(), psyncLesson(),
