@@ -1,6 +1,7 @@
 package documents_test
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/internal/lessontest"
 	"redislab/exercises/kit"
+	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/inproc"
 	"redislab/node/testset"
@@ -22,12 +24,18 @@ const ownKey = "my-own-key"
 // learner takes a lesson in simulated time, and may leave and come back.
 type learner struct {
 	*kit.Runner
-	t      *testing.T
-	hasKey bool // ownKey has been written
+	t       *testing.T
+	run     *kit.Run
+	backend func() lab.Backend
+	hasKey  bool // ownKey has been written
 }
 
-func newLearner(t *testing.T, ex kit.Exercise) *learner {
-	l := &learner{t: t}
+func simulated() lab.Backend { return inproc.Sim() }
+
+func newLearner(t *testing.T, ex kit.Exercise) *learner { return newLearnerOn(t, ex, simulated) }
+
+func newLearnerOn(t *testing.T, ex kit.Exercise, backend func() lab.Backend) *learner {
+	l := &learner{t: t, backend: backend}
 	t.Cleanup(func() { l.must(l.Close()) })
 	l.open(ex)
 	return l
@@ -41,7 +49,12 @@ func (l *learner) must(err error) {
 }
 
 func (l *learner) open(ex kit.Exercise) {
-	l.Runner = kit.New(ex, inproc.Sim(), kit.Do, kit.En)
+	keepRun := func(_ context.Context, r *kit.Run) error {
+		l.run = r
+		return nil
+	}
+	ex.Begin = expect.Sequence(ex.Begin, keepRun)
+	l.Runner = kit.New(ex, l.backend(), kit.Do, kit.En)
 	l.must(l.Start(l.t.Context()))
 }
 
@@ -49,7 +62,7 @@ func (l *learner) checkpoint() kit.Exercise {
 	data, err := l.Lab().Checkpoint(l.t.Context())
 	l.must(err)
 	ex := l.Exercise()
-	ex.FromStep, ex.Begin = l.At(), nil
+	ex.FromStep, ex.FromValues, ex.Begin = l.At(), l.SaveValues(), nil
 	ex.From, err = lab.ReadCheckpoint(data)
 	l.must(err)
 	return ex
@@ -77,7 +90,7 @@ func (l *learner) pass() string {
 	}
 	outcome, err := l.Answer(ctx)
 	l.must(err)
-	if !l.hasKey { // a cluster refuses it until it is created
+	if !l.hasKey && buildsOwnData(l.Exercise()) { // a cluster refuses it until it is created
 		reply, _ := l.Lab().Exec(ctx, l.Expand("redis-cli -c -p {port:node-1} set "+ownKey+" 1"))
 		l.hasKey = strings.Contains(reply, "OK")
 	}
@@ -88,6 +101,11 @@ func (l *learner) pass() string {
 		return ""
 	}
 	return outcome.Key
+}
+
+// buildsOwnData reports whether a lesson must keep any key of the learner's. Others lose data on purpose, or count it.
+func buildsOwnData(ex kit.Exercise) bool {
+	return strings.Contains(ex.ID, "/build-") || ex.ID == documents.ResizeID || ex.ID == documents.PSyncID
 }
 
 func hasOwnKey(n *lab.Node) bool {
@@ -119,7 +137,7 @@ func takeLesson(t *testing.T, ex kit.Exercise, interrupt func(*learner)) kit.Ans
 				answers[ex.ID+"/"+l.Step().Name] = answer
 			}
 		}
-		if !l.hasKey {
+		if !l.hasKey && buildsOwnData(ex) {
 			t.Errorf("no step has accepted %s", ownKey)
 		}
 	})
@@ -143,7 +161,7 @@ func TestEveryStepCanBeResumed(t *testing.T) {
 	for _, ex := range documents.Lessons() {
 		t.Run(ex.ID, func(t *testing.T) {
 			count := len(interruptions)
-			if ex.ID == documents.ResizeID { // each run moves thousands of slots
+			if ex.ID == documents.ResizeID || !buildsOwnData(ex) { // these take seconds
 				testset.All.Only(t)
 				count = testset.SampleSize(1, count)
 			}

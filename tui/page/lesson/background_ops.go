@@ -123,6 +123,7 @@ func (m *Model) handleView(msg viewMsg) tea.Cmd {
 		return nil
 	}
 	first := len(m.seen.view.Nodes) == 0
+	wasPromptAlive := !m.seen.view.Node(m.console.Target().ID).Ended()
 	m.panel.keepEventsInPlace(m.seen.addView(msg.view, msg.events))
 	m.step.setTrouble(msg.trouble, msg.requestedAt)
 	m.events.slots.SetView(m.seen.view, m.seen.picture)
@@ -132,7 +133,9 @@ func (m *Model) handleView(msg viewMsg) tea.Cmd {
 		m.notice.clear() // the program's problem is more important than the notice about its cause
 	}
 	m.console.setNodes(m.seen.view.Nodes, m.seen.topologySpec.Places())
-	if m.step.ex.Challenge && m.console.IsUnused() { // the lab may have killed the prompt's node
+	isNewChallenge := m.step.ex.Challenge && m.console.IsUnused()   // the lab may have killed the prompt's node
+	hasNoLine := m.console.Empty() && len(m.console.Waiting()) == 0 // a line goes to the node that it was typed for
+	if isNewChallenge || wasPromptAlive && hasNoLine && m.step.keepsDown(m.console.Target().ID) {
 		m.console.leaveDeadNode(m.seen.view)
 	}
 	if !msg.pollAgain { // something was done that may have changed what nodes answer

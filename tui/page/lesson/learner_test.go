@@ -17,6 +17,7 @@ import (
 	"redislab/tui/golden"
 	"redislab/tui/i18n"
 	"redislab/tui/internal/assertions"
+	"redislab/tui/internal/kept"
 	"redislab/tui/page"
 	"redislab/tui/page/lesson"
 	"redislab/tui/session"
@@ -54,6 +55,7 @@ type learner struct {
 	msgs    chan tea.Msg
 	running sync.WaitGroup
 	clients map[string]*console.Client // the learner's own
+	openAt  func(kept.Start)           // for a page that keeps nodes
 
 	stepScreens []string // what the transcript has shown in this step
 	turnedPages []string
@@ -101,14 +103,22 @@ func (l *learner) watch(d time.Duration) {
 		case <-over:
 			return
 		case msg := <-l.msgs:
-			batch, isBatch := msg.(tea.BatchMsg)
-			for _, cmd := range batch {
-				l.start(cmd)
-			}
-			if !isBatch && msg != nil {
-				l.start(l.m.Update(msg))
-			}
+			l.handle(msg)
 		}
+	}
+}
+
+func (l *learner) handle(msg tea.Msg) {
+	switch msg := msg.(type) {
+	case nil:
+	case tea.BatchMsg:
+		for _, cmd := range msg {
+			l.start(cmd)
+		}
+	case lesson.OpenAt:
+		l.openAt(msg.Start)
+	default:
+		l.start(l.m.Update(msg))
 	}
 }
 

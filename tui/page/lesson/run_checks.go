@@ -26,9 +26,18 @@ type checkState struct {
 	isPeek        bool               // the round only peeks: see auto_checks.go
 	peekTook      time.Duration      // once that peek is done
 	stale         bool               // a cancelled round may still report results
+	isAbandoned   bool               // if the round fails, it is the learner's turn again
 }
 
 func (c *checkState) running() bool { return c.cancel != nil }
+
+// abandon ends the wait of a round that the learner sees.
+func (c *checkState) abandon() {
+	if c.running() && !c.isPeek {
+		c.isAbandoned = true
+		c.cancel()
+	}
+}
 
 // isShownRunning reports whether a round runs that the learner should know about.
 func (c *checkState) isShownRunning() bool { return c.running() && (!c.isPeek || c.userRequested) }
@@ -143,7 +152,8 @@ func (m *stepModel) handleCheckResult(msg checksDoneMsg) tea.Cmd {
 	m.checks.cancel, m.checks.userRequested = nil, false
 	m.state().holding = 0
 	m.updateOffer()
-	if m.unmet() != nil {
+	hasPassed := msg.done.err == nil && kit.AllOK(msg.done.results)
+	if m.unmet() != nil || m.checks.isAbandoned && !hasPassed {
 		return m.waitForRepair()
 	}
 	cmd := m.evaluateStep(msg.done, asked)

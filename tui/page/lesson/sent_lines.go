@@ -6,6 +6,8 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/tui/console"
+	"redislab/tui/i18n"
+	"redislab/tui/internal/transcript"
 )
 
 // admit is the console's gate.
@@ -100,6 +102,9 @@ func (m *stepModel) noteReply(msg console.DoneMsg) {
 	}
 	m.refreshLines()
 	lines := m.dueLines()
+	if m.run.lab() != nil { // the next line that waits may undo this one
+		lines.noteEffects(m.run.lab())
+	}
 	index := slices.IndexFunc(lines, func(l stepLine) bool { return isSameCommand(l.Cmd, kit.At(msg.Target, msg.Line())) })
 	open := lines.open()
 	isOtherSpelling := index < 0 && len(open) > 0 && usesSameClusterTool(open[0].Line, msg.Line())
@@ -119,6 +124,23 @@ func (m *stepModel) reopenDoubtfulLines() {
 	if i >= 0 {
 		lines.reopenFrom(i)
 	}
+}
+
+// reopenUndoneLines offers a kill again if its node is back, and likewise a start. The checks might wait minutes for a
+// failover that can't come. Only a step with needs can take its lines twice.
+func (m *stepModel) reopenUndoneLines() {
+	if len(m.current().Needs) == 0 || m.unmet() != nil {
+		return
+	}
+	offer := &m.state().offer
+	undone := offer.lines.firstUndone(m.run.lab())
+	if undone < 0 {
+		return
+	}
+	m.say(transcript.Warning, format(i18n.LineUndone, offer.lines[undone].doneAs.Line))
+	offer.lines.reopenFrom(undone)
+	offer.detourAt = undone // it may have lasted for long enough
+	m.checks.abandon()
 }
 
 // hasTakenOtherRoute reports whether the open lines are needless, given that all checks hold. They are not for a

@@ -16,6 +16,7 @@ type stepLine struct {
 	wasEarly   bool    // it was sent before its turn
 	isAhead    bool    // and that counts, since its order doesn't matter
 	wasDue     bool    // its nodes were seen in another state than the one that it leads to
+	hasWorked  bool    // they were seen in that state after it was done
 }
 
 // stepLines are such lines in their order. Those that are done come first.
@@ -124,13 +125,39 @@ func (lines stepLines) followNodes(l *lab.Lab) {
 	}
 }
 
-// isInEffect reports whether a line changes the state of nodes, and all of them are in that state.
-func isInEffect(l *lab.Lab, c kit.Cmd) bool {
+// noteEffects records which of the lines that are done have changed the state of their nodes.
+func (lines stepLines) noteEffects(l *lab.Lab) {
+	for i := range lines.doneCount() {
+		lines[i].hasWorked = lines[i].hasWorked || isInEffect(l, lines[i].doneAs)
+	}
+}
+
+// firstUndone returns the index of the first line whose nodes have left the state that it led to, although no later
+// line asks for that. It returns -1 if there is none.
+func (lines stepLines) firstUndone(l *lab.Lab) int {
+	for i, line := range lines {
+		if !line.hasWorked || isInEffect(l, line.doneAs) {
+			continue
+		}
+		nodes, _ := effectOf(l, line.doneAs)
+		changesThem := func(later stepLine) bool {
+			others, states := effectOf(l, later.Cmd)
+			sharesNode := slices.ContainsFunc(others, func(id string) bool { return slices.Contains(nodes, id) })
+			return len(states) > 0 && sharesNode || slices.Contains(wordsOf(later.Cmd), "shutdown")
+		}
+		if !slices.ContainsFunc(lines[i+1:], changesThem) {
+			return i
+		}
+	}
+	return -1
+}
+
+// effectOf returns a line's nodes, and the states that it may leave them in. Most lines have no such states.
+func effectOf(l *lab.Lab, c kit.Cmd) (names []string, states []lab.NodeState) {
 	if c.Node != kit.LabNode {
-		return false
+		return nil, nil
 	}
 	spec, names := lab.LookupCommand(l.Shell().Equivalent(c.Line))
-	var states []lab.NodeState
 	switch spec.Name {
 	case "kill", "stop":
 		states = []lab.NodeState{lab.StateKilled, lab.StateStopped}
@@ -139,6 +166,12 @@ func isInEffect(l *lab.Lab, c kit.Cmd) bool {
 	case "pause":
 		states = []lab.NodeState{lab.StatePaused}
 	}
+	return names, states
+}
+
+// isInEffect reports whether a line changes the state of nodes, and all of them are in that state.
+func isInEffect(l *lab.Lab, c kit.Cmd) bool {
+	names, states := effectOf(l, c)
 	lacksState := func(name string) bool {
 		n := l.Node(name)
 		return n == nil || !slices.Contains(states, n.State())

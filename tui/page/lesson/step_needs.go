@@ -36,6 +36,8 @@ func (r *repairOffer) notePeek() {
 	}
 }
 
+func (r *repairOffer) isHalfDone() bool { return r.lines.doneCount() > 0 && len(r.lines.open()) > 0 }
+
 func (m *stepModel) unmet() *kit.Unmet { return m.state().offer.repair.unmet }
 
 // mustGoBack reports whether a need is unmet that no command repairs.
@@ -52,8 +54,12 @@ func (m *stepModel) updateOffer() {
 	}
 	offer, before, unmet := &m.state().offer, m.unmet(), m.run.session.Trouble().Unmet
 	switch {
+	case offer.repair.isHalfDone(): // its first lines may meet the need for now, or break another
+	case unmet == nil && len(offer.repair.lines.open()) > 1 && before.Why == offer.lastRepaired:
+		offer.repair.lines.finishNext() // the learner's own way didn't last the first time, so offer the rest
 	case unmet == nil && before != nil: // the repair may have undone the step's lines
-		offer.repair, offer.detourAt = repairOffer{}, 0
+		offer.lastRepaired = before.Why
+		offer.repair, offer.detourAt, offer.tried = repairOffer{}, 0, nil
 		offer.lines.reopenFrom(0)
 		m.say(transcript.Good, i18n.Repaired)
 	case unmet == nil:
@@ -82,7 +88,7 @@ func (m *stepModel) saveBeforeRepair() tea.Cmd {
 
 type savedBeforeRepairMsg struct{}
 
-// waitForRepair drops the results of an attempt that an unmet need has ended.
+// waitForRepair drops the results of an attempt that an unmet need, or an undone line, has ended.
 func (m *stepModel) waitForRepair() tea.Cmd {
 	st := m.state()
 	st.results, st.holding, st.checkProgress = nil, 0, ""

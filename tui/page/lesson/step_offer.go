@@ -6,6 +6,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises/kit"
+	"redislab/lab"
 )
 
 // A step's lines all run in the console, whether the learner types them or accepts them with enter. The step only
@@ -16,6 +17,8 @@ type stepOffer struct {
 	lines  stepLines
 	repair repairOffer
 	tried  []kit.Cmd // the optional lines that were sent
+
+	lastRepaired kit.Text // the reason of the repair before
 
 	isAccepted  bool // the learner has sent a line with enter alone
 	sentCount   int  // of all lines that went through the page
@@ -141,10 +144,23 @@ func (m *stepModel) advance() tea.Cmd {
 	lines := m.dueLines()
 	if l := m.run.lab(); l != nil {
 		lines.followNodes(l)
+		lines.noteEffects(l)
+		m.reopenUndoneLines()
 	}
 	isAllDone := len(lines) > 0 && len(lines.open()) == 0 && m.unmet() == nil
 	if isAllDone && m.phase == phaseLearnersTurn && !m.checks.running() {
 		return m.startChecks()
 	}
 	return cmd
+}
+
+// keepsDown reports whether this is a hands-on step that has no line left to start a node.
+func (m *stepModel) keepsDown(node string) bool {
+	if len(m.current().Needs) == 0 || m.run.lab() == nil {
+		return false
+	}
+	return !slices.ContainsFunc(m.state().offer.lines.open(), func(l stepLine) bool {
+		nodes, states := effectOf(m.run.lab(), l.Cmd)
+		return slices.Contains(nodes, node) && slices.Contains(states, lab.StateUp)
+	})
 }

@@ -1,4 +1,4 @@
-package documents_test
+package lesson_test
 
 import (
 	"context"

@@ -1,4 +1,4 @@
-package documents_test
+package lesson_test
 
 import (
 	"fmt"
@@ -6,9 +6,11 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"redislab/exercises/documents"
 	"redislab/exercises/kit"
+	"redislab/tui/page/lesson"
 )
 
 func lines(all ...string) (cmds []kit.Cmd) {
@@ -29,9 +31,49 @@ func assignReplicas(masters []int) []kit.Cmd {
 	return cmds
 }
 
+// beginAnyhow begins a step with a mistake, a break or a valid route.
+func (w *wanderer) beginAnyhow() {
+	pick(w.rand, w.makeMistake, w.makeMistake, w.takeBreak, w.takeAnyRoute, w.takeAnyRoute, w.takeAnyRoute)()
+}
+
+func (w *wanderer) takeAnyRoute() { w.takeRoute(w.anyRoute) }
+
+// takeRoute takes a valid route. If that isn't the screen's, it must pass without any of the screen's lines.
+func (w *wanderer) takeRoute(route func() []kit.Cmd) {
+	w.followUntil(lesson.OffersLines)
+	if w.m.Passed() != nil {
+		return
+	}
+	cmds := route()
+	if slices.Equal(cmds, w.session.Commands()) {
+		return
+	}
+	w.typeLines(cmds...)
+	w.start(w.m.CheckNow())
+	for began := time.Now(); w.m.Passed() == nil; w.watch(time.Second) {
+		w.awaitOffer()
+		if w.m.Status().FailedCheck.En != "" || time.Since(began) > maxSilence {
+			w.failf("a valid route was refused")
+		}
+	}
+}
+
+// takeBreak leaves after any of the step's lines, and continues.
+func (w *wanderer) takeBreak() {
+	w.followUntil(lesson.OffersLines)
+	for range w.rand.IntN(len(w.m.OpenLines()) + 1) {
+		open := w.m.OpenLines()
+		w.typeLines(open[:min(1, len(open))]...)
+	}
+	if w.m.Passed() != nil { // the learner continues with the next step
+		w.before = w.facts()
+	}
+	w.leaveAndContinue()
+}
+
 // replaced returns the step's commands with other words.
 func (w *wanderer) replaced(oldNew ...string) []kit.Cmd {
-	cmds := w.Commands()
+	cmds := w.session.Commands()
 	for i := range cmds {
 		cmds[i].Line = strings.NewReplacer(oldNew...).Replace(cmds[i].Line)
 	}
@@ -41,10 +83,10 @@ func (w *wanderer) replaced(oldNew ...string) []kit.Cmd {
 // anyRoute returns one of the ways to do what the task's sentence says.
 func (w *wanderer) anyRoute() []kit.Cmd {
 	if w.rand.IntN(4) == 0 {
-		return w.Commands()
+		return w.session.Commands()
 	}
-	key := fmt.Sprint("key", w.At())
-	switch path.Base(w.lesson.ID) + "/" + w.Step().Name {
+	key := fmt.Sprint("key", w.session.At())
+	switch path.Base(w.ex.ID) + "/" + w.session.Step().Name {
 	case "build-single/write", "build-replicas/write", "build-sentinels/ask":
 		return w.replaced("set name", pick(w.rand, "set ", "rpush ")+key)
 	case "build-replicas/start":
@@ -65,7 +107,7 @@ func (w *wanderer) anyRoute() []kit.Cmd {
 			create += fmt.Sprint(" node-", i+1)
 		}
 		inOtherOrder := lines(create + " --cluster-replicas 1 --cluster-yes")
-		return pick(w.rand, inOtherOrder, append(w.Commands(), assignReplicas(w.rand.Perm(3))...))
+		return pick(w.rand, inOtherOrder, append(w.session.Commands(), assignReplicas(w.rand.Perm(3))...))
 	case "build-cluster/tags", "grow-and-shrink/moved", "grow-and-shrink/spare", "tour/slot", "tour/tags":
 		cmds := w.replaced("Oslo", "Rome", "set foo bar", "set foo baz")
 		slices.Reverse(cmds)
@@ -73,10 +115,10 @@ func (w *wanderer) anyRoute() []kit.Cmd {
 	case "tour/reshard":
 		return append(w.replaced("3000", "1000", " over 14s", ""), w.replaced("3000", "2100", " over 14s", "")...)
 	}
-	if w.lesson.ID == documents.ResizeID {
+	if w.ex.ID == documents.ResizeID {
 		return w.anyResizeRoute(w.facts())
 	}
-	return w.Commands()
+	return w.session.Commands()
 }
 
 func (w *wanderer) anyResizeRoute(f facts) []kit.Cmd {
@@ -88,7 +130,7 @@ func (w *wanderer) anyResizeRoute(f facts) []kit.Cmd {
 		return lines(fmt.Sprintf(line+" --cluster-yes", to, from, max(1, count)))
 	}
 	added, leaver, shard := w.named("new-master"), w.named("leaver"), w.named("added-shard")
-	switch w.Step().Name {
+	switch w.session.Step().Name {
 	case "join":
 		return lines("redis-cli --cluster add-node " + pick(w.rand, "node-7 ", "node-8 ") + masterExcept(""))
 	case "reshard":
@@ -109,18 +151,19 @@ func (w *wanderer) anyResizeRoute(f facts) []kit.Cmd {
 		replicas = append(replicas, w.named("victim"))
 		return lines("redis-cli -p " + pick(w.rand, replicas...) + " cluster failover")
 	}
-	return w.Commands()
+	return w.session.Commands()
 }
 
 // makeMistake types the step's commands wrongly, or causes an accident before, between or after them.
 func (w *wanderer) makeMistake() {
+	w.hasErred, w.mayGoBack = true, true
 	kind := w.rand.IntN(9)
-	if kind == 0 || len(w.Commands()) == 0 {
+	if kind == 0 || len(w.session.Commands()) == 0 {
 		w.causeAccident()
 		return
 	}
-	w.enter()
-	cmds := w.Commands()
+	w.followUntil(lesson.OffersLines)
+	cmds := w.session.Commands()
 	i := w.rand.IntN(len(cmds))
 	switch kind {
 	case 1:
@@ -131,13 +174,11 @@ func (w *wanderer) makeMistake() {
 		slices.Reverse(cmds)
 		w.typeLines(cmds...)
 	case 4: // as the first document does with its sentinels
-		w.typeLines(w.replaced(w.Expand("{port:node-1}"), w.Expand("{port:node-2}"), "replicas 1", "replicas 0")...)
+		w.typeLines(w.replaced(w.session.Expand("{port:node-1}"), w.session.Expand("{port:node-2}"), "replicas 1", "replicas 0")...)
 	case 5:
-		w.typeLines(cmds[:i+w.rand.IntN(2)]...)
-		left := w.checkpoint()
-		left.FromValues = pick(w.rand, left.FromValues, nil) // an earlier release kept none
-		w.t.Log("  leaves and comes back; with values:", left.FromValues != nil)
-		w.reopen(left)
+		released := []string{documents.ReplicasID, documents.SentinelsID, documents.ClusterID, documents.ResizeID}
+		w.losesValues = slices.Contains(released, w.ex.ID)
+		w.takeBreak()
 	default:
 		i += w.rand.IntN(2)
 		w.typeLines(cmds[:i]...)
@@ -146,13 +187,39 @@ func (w *wanderer) makeMistake() {
 	}
 }
 
-// causeAccident kills a node, perhaps for long enough to be replaced, or flushes the data.
 func (w *wanderer) causeAccident() {
-	if w.rand.IntN(3) > 0 {
-		w.typeLines(lines("kill "+pick(w.rand, w.Lab().Nodes()...).ID(), pick(w.rand, "wait 1s", "wait 40s"))...)
-		return
+	pick(w.rand, w.killAnyNode, w.killAnyNode, w.flushMasters, w.changePassword, w.changePassword, w.restartNodes)()
+}
+
+// killAnyNode kills a node, perhaps for long enough to be replaced.
+func (w *wanderer) killAnyNode() {
+	w.typeLines(lines("kill "+pick(w.rand, w.session.Lab().Nodes()...).ID(), pick(w.rand, "wait 1s", "wait 40s"))...)
+}
+
+// restartNodes brings back what the step has killed, before any timeout.
+func (w *wanderer) restartNodes() {
+	running := w.facts()
+	for _, id := range w.before.where(func(nodeFacts) bool { return true }) {
+		if !running.runs(id) {
+			w.typeLines(kit.AtLab("restart " + id))
+		}
 	}
+}
+
+func (w *wanderer) flushMasters() {
 	for _, id := range w.facts().where(func(n nodeFacts) bool { return n.info["role"] == "master" }) {
 		w.typeLines(kit.At(id, "FLUSHALL"))
 	}
+}
+
+// changePassword sets a password on one node. It may also save it, or make the replicas log in again.
+func (w *wanderer) changePassword() {
+	nodes := w.facts().where(func(n nodeFacts) bool { return n.info["role"] != "" })
+	if len(nodes) == 0 {
+		return
+	}
+	id := pick(w.rand, nodes...)
+	setting := pick(w.rand, "requirepass secret", "masterauth secret", "masteruser nobody masterauth secret")
+	then := pick(w.rand, "PING", "CONFIG REWRITE", "CLIENT KILL TYPE master", "CLIENT KILL TYPE replica")
+	w.typeLines(kit.At(id, "CONFIG SET "+setting), kit.At(id, then))
 }

@@ -1,0 +1,59 @@
+package lesson
+
+import (
+	tea "github.com/charmbracelet/bubbletea"
+
+	"redislab/exercises/kit"
+)
+
+// Offer is what the page wants of the learner.
+type Offer string
+
+// The offers.
+const (
+	OffersNothing Offer = "nothing"
+	OffersEnter   Offer = "enter" // to read on, and the like
+	OffersChoices Offer = "choices"
+	OffersLines   Offer = "lines"
+	OffersRepair  Offer = "repair"
+	OffersWayBack Offer = "way back"
+	OffersRetry   Offer = "retry" // the checks have failed
+	OffersNext    Offer = "next"
+)
+
+// Offer says what the footer does, without the cost of drawing a screen.
+func (m *Model) Offer() Offer {
+	action := m.enterAction(m.window())
+	switch {
+	case action == enterWaits && m.step.phase == phasePredicting:
+		return OffersChoices
+	case action == enterWaits:
+		return OffersNothing
+	case action == enterAcceptsOffer && m.step.unmet() != nil:
+		return OffersRepair
+	case action == enterAcceptsOffer:
+		return OffersLines
+	case action == enterResets:
+		return OffersWayBack
+	case action == enterChecks && m.step.phase == phaseFailed:
+		return OffersRetry
+	case action == enterGoesOn, action == enterFinishes:
+		return OffersNext
+	}
+	return OffersEnter
+}
+
+// Suggestion returns the line that tab puts on the prompt.
+func (m *Model) Suggestion() (kit.Cmd, bool) { return m.step.suggestion() }
+
+// IsSending reports whether a line has yet to get its reply.
+func (m *Model) IsSending() bool { return m.console.Busy() && !m.console.Streaming() }
+
+// HasMenu reports whether a menu is open.
+func (m *Model) HasMenu() bool { return m.menus.isOpen() }
+
+// CheckNow runs the checks, as the menu's line does.
+func (m *Model) CheckNow() tea.Cmd { return m.step.checkOnRequest() }
+
+// PromptNode returns the node that gets a line without an address.
+func (m *Model) PromptNode() string { return m.console.Target().ID }

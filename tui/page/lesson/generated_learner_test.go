@@ -1,0 +1,52 @@
+package lesson_test
+
+import (
+	"fmt"
+	"path"
+	"testing"
+
+	"redislab/exercises"
+	"redislab/exercises/documents"
+	"redislab/exercises/kit"
+	"redislab/node/testset"
+)
+
+// By seed, a learner takes other routes, takes breaks and makes mistakes. Then they do only what the screen offers.
+func TestGeneratedLearner(t *testing.T) {
+	lessons := []kit.Exercise{
+		lessonByID(documents.ReplicasID), lessonByID(documents.SentinelsID), lessonByID(documents.PSyncID),
+	}
+	if testset.All.Runs() {
+		lessons = append(documents.Lessons(), lessonByID(exercises.TourID))
+	}
+	for i := range testset.SampleSize(len(lessons), 500) {
+		ex, seed := lessons[i%len(lessons)], uint64(1+i/len(lessons))
+		t.Run(fmt.Sprint(path.Base(ex.ID), "-", seed), func(t *testing.T) {
+			wander(t, ex, seed, func(w *wanderer) { w.takeSteps("", w.beginAnyhow) })
+		})
+	}
+}
+
+// Real redis-cli assigns the replicas at random. The learner types the document's own lines, which name node-5.
+func TestEachAssignmentOfReplicas(t *testing.T) {
+	testset.All.Only(t)
+	all := [][]int{{0, 1, 2}, {2, 0, 1}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 1, 0}}
+	for _, masters := range all[:testset.SampleSize(2, len(all))] {
+		t.Run(fmt.Sprint(masters), func(t *testing.T) {
+			wander(t, lessonByID(documents.ResizeID), 1, func(w *wanderer) {
+				route := func() []kit.Cmd {
+					switch w.session.Step().Name {
+					case "create":
+						return append(w.session.Commands(), assignReplicas(masters)...)
+					case "orphan":
+						return lines("redis-cli -p node-5 cluster replicate node-7")
+					case "manual":
+						return lines("redis-cli -p node-5 cluster failover")
+					}
+					return w.session.Commands()
+				}
+				w.takeSteps("", func() { w.takeRoute(route) })
+			})
+		})
+	}
+}
