@@ -105,11 +105,14 @@ func fitTightly(rows []row, height int) bool {
 
 // staysWhole reports whether the window's edge should not run through an entry.
 func (l *Log) staysWhole(id ID) bool {
-	_, isCheck := l.Entry(id).(Check)
-	return isCheck || id == l.Next()
+	switch l.Entry(id).(type) {
+	case Check, NodeMessage:
+		return true
+	}
+	return id == l.Next()
 }
 
-// withoutCutCheck removes the rest of a check that begins above the rows.
+// withoutCutCheck removes the rest of a check or a message that begins above the rows.
 func (l *Log) withoutCutCheck(rows []row) []row {
 	if len(rows) == 0 || rows[0].entry == rows[len(rows)-1].entry {
 		return rows

@@ -254,6 +254,7 @@ func (l *learner) wantWholeQuestion(screen string) {
 
 func (l *learner) wantWholeOutcome(step kit.Step) {
 	screens := compact(strings.Join(l.stepScreens, "\x00")) // a check must be whole on one screen
+	l.wantMessagesSeen(screens)
 	for i, result := range l.m.Passed() {
 		if !strings.Contains(screens, compact("✓", result.Check)) {
 			l.failf("check %d, %q, wasn't on the screen in full", i+1, result.Check)
