@@ -1,7 +1,9 @@
 package documents
 
 import (
+	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"redislab/exercises/internal/clusterkit"
@@ -27,7 +29,6 @@ func clusterLesson() kit.Exercise {
 }
 
 func buildClusterSteps() []kit.Step {
-	create := createCommand()
 	owner := clusterkit.OwnerRole("owner", node1, lab.SlotOf(taggedKey1))
 	victim := clusterkit.VictimRole(node1, lab.SlotOf(taggedKey1))
 	entry := clusterkit.OtherMasterRole("entry", node2, owner)
@@ -39,9 +40,9 @@ func buildClusterSteps() []kit.Step {
 		{
 			Name:   "again",
 			Needs:  healthyCluster(needMembers(sixNodes()...)),
-			Answer: expect.Answer("creates", expect.If(program.NotEmpty(create, node1), "refuses")),
-			Do:     program.Try(create),
-			Checks: []kit.Check{program.NotEmpty(create, node1), expect.ClusterInfo(node1, "cluster_state", "ok")},
+			Answer: expect.AnswerWhen("refuses", "creates", isCreateRefused),
+			Look:   []kit.Cmd{createCommand()},
+			Checks: []kit.Check{expect.ClusterInfo(node1, "cluster_state", "ok")},
 		},
 		{
 			Name:     "tags",
@@ -61,4 +62,12 @@ func buildClusterSteps() []kit.Step {
 			Checks:   []kit.Check{expectReplaced(victim, taggedKey1), clusterkit.Stored(taggedKey1)},
 		},
 	}
+}
+
+func isCreateRefused(ctx context.Context, r *kit.Run) (bool, error) {
+	output, err := r.Lab.Exec(ctx, r.Expand(createCommand().Line))
+	if strings.Contains(output, "is not empty") {
+		return true, nil
+	}
+	return false, err
 }

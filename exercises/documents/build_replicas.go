@@ -8,6 +8,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/message"
 )
 
 // replicasLesson: the learner starts a master with two replicas, and stops one of each.
@@ -46,8 +47,7 @@ func replicationSteps() []kit.Step {
 		{
 			Name:     "write",
 			Needs:    masterAndReplicas(allRun),
-			Commands: []kit.Cmd{cli(node1, "set name king")},
-			Look:     []kit.Cmd{cli(node2, "get name"), cli(node3, "get name")},
+			Commands: []kit.Cmd{cli(node1, "set name king"), cli(node2, "get name"), cli(node3, "get name")},
 			Checks:   []kit.Check{expectAnyKey(node1), expectCopy(node2, node1), expectCopy(node3, node1)},
 		},
 		{
@@ -97,6 +97,7 @@ func replicaFailureSteps() []kit.Step {
 			Answer:   expect.Answer("missing", expect.If(expectCopy(dead.String(), node1), "copied")),
 			Commands: []kit.Cmd{program.Server(dead.String())},
 			Look:     []kit.Cmd{cli(dead.String(), "get city")},
+			Messages: []kit.Messages{kit.See(message.PSync).Of(dead.String())},
 			Checks:   []kit.Check{expect.Follows(dead.String(), node1), expectCopy(dead.String(), node1)},
 		},
 	}
@@ -109,8 +110,7 @@ func masterFailureSteps() []kit.Step {
 			Name:     "master-stops",
 			Needs:    masterAndReplicas(needOthersRunning(node1), needData(node1), needDataToRead),
 			Answer:   expect.Answer("nobody", expect.If(expect.OneIsMaster(node2, node3), "replica")),
-			Commands: []kit.Cmd{kit.AtLab("stop " + node1)},
-			Look:     []kit.Cmd{cli(node2, "get name"), cli(node2, "set name queen")},
+			Commands: []kit.Cmd{kit.AtLab("stop " + node1), cli(node2, "get name"), cli(node2, "set name queen")},
 			Checks:   []kit.Check{expect.Down(node1), expect.LinkDown(node2), expect.LinkDown(node3), expectAnyKey(node2)},
 		},
 		{

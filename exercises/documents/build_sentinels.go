@@ -9,6 +9,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/message"
 )
 
 const sentinel1, sentinel2, sentinel3 = "sentinel-1", "sentinel-2", "sentinel-3"
@@ -50,7 +51,7 @@ func monitoringSteps(master kit.Role) []kit.Step {
 			Roles:    []kit.Role{master},
 			Needs:    append([]kit.Need{needStartableSentinels, expect.Running(threeSentinels()...)}, needs...),
 			Answer:   expect.Answer("none", expect.If(onEverySentinel("num-slaves", "2"), "both")),
-			Commands: []kit.Cmd{cli(id, "set name king")},
+			Commands: []kit.Cmd{cli(id, "set name king"), cli(sentinel1, "info sentinel | grep mymaster")},
 			Look:     []kit.Cmd{cli(sentinel1, "sentinel master mymaster")},
 			Checks: []kit.Check{
 				expectKeyOnAllThree(), onEverySentinel("num-slaves", "2"), onEverySentinel("num-other-sentinels", "2"),
@@ -85,6 +86,7 @@ func sentinelFailoverSteps(master kit.Role) []kit.Step {
 			Do:       shortenFailovers,
 			Commands: []kit.Cmd{kit.AtLab("kill " + id)},
 			Look:     []kit.Cmd{cli(sentinel1, "sentinel master mymaster")},
+			Messages: []kit.Messages{kit.See(message.Promote).First(1), kit.See(message.Repoint).First(1)},
 			Checks:   []kit.Check{expect.Down(id), expectSentinelsNameSuccessor(victim), expectKeyOnNewMaster()},
 		},
 		{
@@ -92,8 +94,9 @@ func sentinelFailoverSteps(master kit.Role) []kit.Step {
 			Roles:    []kit.Role{master, returning},
 			Needs:    slices.Concat(needs, []kit.Need{needSuccessor(victim, master)}),
 			Answer:   expect.Answer("master", expect.If(expect.LinkUp(id), "replica")),
-			Commands: []kit.Cmd{program.Server(id)},
+			Commands: []kit.Cmd{cli(sentinel1, "sentinel get-master-addr-by-name mymaster"), program.Server(id)},
 			Look:     []kit.Cmd{cli(id, "info replication")},
+			Messages: []kit.Messages{kit.See(message.Repoint).To(id).First(1)},
 			Checks:   []kit.Check{expect.LinkUp(id).In(failoverWithin), expectCopy(id, master.String())},
 		},
 	}

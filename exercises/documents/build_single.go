@@ -24,8 +24,7 @@ func singleLesson() kit.Exercise {
 			{
 				Name:     "write",
 				Needs:    []kit.Need{expect.NoFaults, expect.Running(node1)},
-				Commands: []kit.Cmd{cli(node1, "set name king")},
-				Look:     []kit.Cmd{cli(node1, "get name")},
+				Commands: []kit.Cmd{cli(node1, "set name king"), cli(node1, "get name")},
 				Checks:   []kit.Check{expectAnyKey(node1)},
 			},
 		},

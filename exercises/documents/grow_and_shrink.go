@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/message"
 )
 
 // slotsToGrow is how many slots the document gives to the new master.
@@ -34,9 +35,11 @@ func resizeLesson() kit.Exercise {
 
 func setUpSteps() []kit.Step {
 	asCreated := healthyCluster(needMembers(sixNodes()...), needThreeMasters)
+	create := createStep()
+	create.Messages = []kit.Messages{kit.See(message.Meet).First(2)}
 	return []kit.Step{
 		startSixNodesStep(),
-		createStep(),
+		create,
 		{
 			Name:   "plan",
 			Needs:  asCreated,
@@ -47,14 +50,16 @@ func setUpSteps() []kit.Step {
 		{
 			Name:   "check",
 			Needs:  asCreated,
-			Look:   []kit.Cmd{program.Check(node1)},
+			Look:   []kit.Cmd{kit.AtLab(program.Check(node1).Line + " | grep -E 'OK|ERR|WARN'")},
 			Checks: []kit.Check{program.CheckPasses(node1), expect.ClusterInfo(node1, "cluster_slots_ok", "16384")},
 		},
 		{
 			Name:   "info",
 			Needs:  asCreated,
 			Answer: expect.Answer("six", expect.If(expect.ClusterInfo(node1, "cluster_size", "3"), "three")),
-			Look:   []kit.Cmd{cli(node1, "cluster nodes"), cli(node1, "cluster info")},
+			Look: []kit.Cmd{
+				cli(node1, "cluster nodes | grep myself"), cli(node1, "cluster info | grep -E 'state|known|size'"),
+			},
 			Checks: []kit.Check{
 				expect.ClusterInfo(node1, "cluster_known_nodes", "6"), expect.ClusterInfo(node1, "cluster_size", "3"),
 			},
@@ -113,6 +118,7 @@ func growSteps() []kit.Step {
 			Do:       addKeysToWatch,
 			Answer:   expect.AnswerWhen("share", "none", hasSlots(master, quarter)),
 			Commands: []kit.Cmd{program.AddNode(added, via)},
+			Messages: []kit.Messages{kit.See(message.Meet).Of(added).First(1)},
 			Checks:   []kit.Check{expectKnownToAll(master), program.CheckPasses(added)},
 		},
 		{
@@ -203,6 +209,7 @@ func failoverSteps() []kit.Step {
 			Do:       awaitReplicasInSync,
 			Commands: []kit.Cmd{kit.AtLab("kill " + dead)},
 			Look:     []kit.Cmd{cli(observer.String(), "cluster nodes | grep master")},
+			Messages: []kit.Messages{kit.See(message.Suspicion).First(2), kit.See(message.Fail).First(1)},
 			Checks:   []kit.Check{expect.OfRole(victim, hasFailed).In(clusterkit.ElectionTimeout)},
 		},
 		{
@@ -221,6 +228,7 @@ func failoverSteps() []kit.Step {
 			Do:       expect.Sequence(awaitReplicasInSync, expect.Await(program.CheckPasses(promoted.String()))),
 			Commands: []kit.Cmd{cli(promoted.String(), "cluster failover")},
 			Look:     []kit.Cmd{cli(promoted.String(), "info replication")},
+			Messages: []kit.Messages{kit.See(message.ManualFailover, message.VoteRequest, message.Vote)},
 			Checks: []kit.Check{
 				expectSwappedRoles(),
 				program.CheckPasses(via), // a node that has heard only from the old master knows no owner of the slots
@@ -230,9 +238,8 @@ func failoverSteps() []kit.Step {
 			Name:     "read",
 			Roles:    []kit.Role{entry},
 			Needs:    healthyCluster(needBothKeys),
-			Commands: []kit.Cmd{clusterCLI(via, "get hello")},
-			Look:     []kit.Cmd{clusterCLI(via, "get foo")},
-			Checks:   []kit.Check{expect.CalledOnAny("get"), clusterkit.Stored("hello"), clusterkit.Stored("foo")},
+			Commands: []kit.Cmd{clusterCLI(via, "get hello"), clusterCLI(via, "get foo")},
+			Checks:   []kit.Check{expectReadsOf("hello", "foo"), clusterkit.Stored("hello"), clusterkit.Stored("foo")},
 		},
 	}
 }

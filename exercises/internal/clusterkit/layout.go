@@ -3,6 +3,7 @@ package clusterkit
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
@@ -173,12 +174,27 @@ func Expect(en, zh string, judge func(r *kit.Run, l Layout) (proof []string, err
 		var seen []kit.Text
 		for _, id := range proof {
 			if l.Runs(id) {
-				expect.CiteMember(ctx, r, id, l.running.Node(id).Cluster.Me())
+				l.cite(ctx, r, id)
 			}
 			seen = append(seen, l.describe(id))
 		}
 		return r.In(say.Join(seen, ", ", "，")), err
 	}).In(expect.GossipWithin)
+}
+
+// cite cites a running member's own line of CLUSTER NODES, and counts its slots for the reader.
+func (l Layout) cite(ctx context.Context, r *kit.Run, node string) {
+	me := l.running.Node(node).Cluster.Me()
+	if len(me.Slots) == 0 {
+		expect.CiteMember(ctx, r, node, me)
+		return
+	}
+	part, count := strings.Join(me.Flags, ","), 0
+	for _, s := range me.Slots {
+		part += " " + s.String()
+		count += s.Last - s.First + 1
+	}
+	r.CiteFrom(ctx, node, part, r.Say("%s", "%s 个槽", kit.Count(count, "slot", "slots")))
 }
 
 func (l Layout) describe(node string) kit.Text {

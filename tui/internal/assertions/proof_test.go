@@ -57,7 +57,7 @@ func TestProofs(t *testing.T) {
 			"", `node-1 Info("all") → errorstat_MOVED:count=3 // was 2`,
 		},
 		{"no line is guessed", kit.Trace{Calls: []kit.Call{info1}}, "1 is up", `node-1 Info("all") → … // 1 is up`},
-		{"a series", kit.Trace{Calls: series}, "", `node-1 Get("k8") → "v" // +8 more`},
+		{"a series", kit.Trace{Calls: series}, "", `node-1 Get("k8") → "v" // 8 more calls`},
 		{
 			"events besides a call",
 			kit.Trace{Calls: []kit.Call{get}, Sources: []kit.Source{kit.FromEvents}}, "2 votes",
