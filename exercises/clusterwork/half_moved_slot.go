@@ -7,7 +7,6 @@ import (
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/node/resp"
 	"redislab/node/version"
 )
 
@@ -77,7 +76,7 @@ func halfMovedSlotLesson() kit.Exercise {
 // expectReplyAfterAsking expects this reply from node-2 to a command that follows ASKING.
 func expectReplyAfterAsking(en, zh, want string, args ...string) kit.Check {
 	return expect.Is(en, zh, want, func(ctx context.Context, r *kit.Run) (string, error) {
-		v, err := sendOnOneConnection(ctx, r, node2, []string{"ASKING"}, args)
+		v, err := clusterkit.SendOnOneConnection(ctx, r, node2, []string{"ASKING"}, args)
 		return v.String(), err
 	})
 }
@@ -87,7 +86,7 @@ func expectAskingAppliesOnce() kit.Check {
 	return expect.That("the next command is redirected to node-1 again: ASKING applies to one only", "再下一条命令又被重定向到 node-1：ASKING 只对一条命令有效",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			get := []string{"GET", migratedKey}
-			v, err := sendOnOneConnection(ctx, r, node2, []string{"ASKING"}, get, get)
+			v, err := clusterkit.SendOnOneConnection(ctx, r, node2, []string{"ASKING"}, get, get)
 			if err == nil && !strings.HasPrefix(v.Text, "MOVED") {
 				err = r.Errorf("not MOVED", "不是 MOVED")
 			}
@@ -95,27 +94,12 @@ func expectAskingAppliesOnce() kit.Check {
 		})
 }
 
-// sendOnOneConnection sends commands on one new connection and returns the last reply.
-func sendOnOneConnection(ctx context.Context, r *kit.Run, node string, commands ...[]string) (v resp.Value, err error) {
-	c, err := r.Wire(ctx, node)
-	if err != nil {
-		return v, err
-	}
-	defer func() { _ = c.Close() }()
-	for _, args := range commands {
-		if v, err = r.AskOn(ctx, c, node, args...); err != nil {
-			return v, err
-		}
-	}
-	return v, nil
-}
-
 func answerCanItBeWritten(ctx context.Context, r *kit.Run) (string, error) {
 	v, err := r.Ask(ctx, node1, "SET", remainingKey, "changed")
 	if err != nil || v.Err() != nil {
 		return "read-only", err
 	}
-	v, err = sendOnOneConnection(ctx, r, node2, []string{"ASKING"}, []string{"SET", newKey, "new"})
+	v, err = clusterkit.SendOnOneConnection(ctx, r, node2, []string{"ASKING"}, []string{"SET", newKey, "new"})
 	if err != nil || v.Err() != nil {
 		return "old-keys", err
 	}

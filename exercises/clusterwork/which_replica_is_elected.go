@@ -82,7 +82,7 @@ func expectBothInSync() kit.Check {
 // readFromReplica returns a function that reads a key from a replica, like a client that accepts old data.
 func readFromReplica(node string) func(context.Context, *kit.Run) (string, error) {
 	return func(ctx context.Context, r *kit.Run) (string, error) {
-		v, err := sendOnOneConnection(ctx, r, node, []string{"READONLY"}, []string{"GET", stockKey})
+		v, err := clusterkit.SendOnOneConnection(ctx, r, node, []string{"READONLY"}, []string{"GET", stockKey})
 		return v.Text, errors.Join(err, v.Err())
 	}
 }

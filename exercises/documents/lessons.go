@@ -33,6 +33,19 @@ const (
 	PSyncID     = ChapterID + "/follow-psync"
 )
 
+// The IDs of the lessons that end the third document.
+const (
+	FindTheMasterID = ChapterID + "/find-the-master"
+	FindTheSlotID   = ChapterID + "/find-the-slot"
+)
+
+// The IDs of the fourth document's lessons.
+const (
+	ReplicaMessagesID  = ChapterID + "/replica-messages"
+	SentinelMessagesID = ChapterID + "/sentinel-messages"
+	ClusterMessagesID  = ChapterID + "/cluster-messages"
+)
+
 // The IDs of the lessons that follow the fifth document.
 const (
 	ArrangeID  = ChapterID + "/arrange-replicas"
@@ -59,6 +72,8 @@ func boundLessons() []kit.Exercise {
 	return kit.BindTogether(lessonMarkdown,
 		singleLesson(), replicasLesson(), sentinelsLesson(), clusterLesson(),
 		slotsAndSettingsLesson(), resizeLesson(), psyncLesson(),
+		findTheMasterLesson(), findTheSlotLesson(),
+		replicaMessagesLesson(), sentinelMessagesLesson(), clusterMessagesLesson(),
 		arrangeLesson(), deployLesson(), assembleLesson(), operateLesson(),
 	)
 }

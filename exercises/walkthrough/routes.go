@@ -51,14 +51,13 @@ func routeLabs() [][]routeLab {
 		},
 		{
 			on(documents.PSyncID, "start", "ask-all", "offset", "third", "reconnect", "promote"),
-			on("stories/sentinels-at-work", "sentinel/special-server/no-data"),
-			on("stories/several-masters", "cluster/redirects/moved"),
+			on(documents.FindTheMasterID, "address"),
+			on(documents.FindTheSlotID, "slot"),
 		},
 		{
-			on("stories/replica-protocol", "operations/handshake/words", "operations/manual-failover/promote"),
-			on("stories/sentinel-protocol", "sentinel/discovery/replica", "sentinel/o-down/alone"),
-			on("stories/cluster-protocol",
-				"bus/greeting/meet", "clusterwork/half-moved/open", "cluster/six-by-hand/replicas", "cluster/gossip/promoted"),
+			on(documents.ReplicaMessagesID, "full", "by-hand"),
+			on(documents.SentinelMessagesID, "links", "opinion"),
+			on(documents.ClusterMessagesID, "meet", "ask", "replicate", "header"),
 		},
 		{
 			on(documents.ArrangeID, "heartbeat", "star", "detach", "partial"),

@@ -1,0 +1,189 @@
+package documents
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"redislab/exercises/internal/clusterkit"
+	"redislab/exercises/internal/program"
+	"redislab/exercises/kit"
+	"redislab/exercises/kit/expect"
+	"redislab/lab"
+	"redislab/lab/message"
+)
+
+// The learner moves the slot of this key from node-3 to node-2. It is node-3's first, so each master keeps one range.
+const (
+	borderKey  = "user:13642"
+	borderSlot = clusterkit.FirstSlot3
+)
+
+const noFailover = "cluster-replica-no-failover"
+
+// quickNodeTimeout is the node timeout that the prose of the third and the fourth document states.
+func quickNodeTimeout() lab.Directive { return lab.Set(clusterkit.NodeTimeoutDirective, "5000") }
+
+func fiveNodes() []string { return []string{node1, node2, node3, node4, node5} }
+
+// clusterMessagesLesson: the learner builds a cluster command by command, and reads what its nodes say on the bus.
+//
+// No replica begins an election until the learner allows it, however late that is. So FAIL and the votes have a step
+// each, and the nodes keep their roles. Five nodes are the fewest whose gossip can name more than two.
+func clusterMessagesLesson() kit.Exercise {
+	return kit.Exercise{
+		ID: ClusterMessagesID, Chapter: ChapterID,
+		Topology: func() lab.Topology {
+			return lab.Cluster(len(fiveNodes()), 0,
+				quickNodeTimeout(),
+				lab.Set(noFailover, "yes"),
+				lab.Set(clusterkit.ValidityFactorDirective, "0"),
+				lab.Set("cluster-migration-barrier", "2"), // both replicas stay with their master
+			).Unassembled()
+		},
+		Begin: numberEpochs,
+		Steps: slices.Concat(meetAndAssignSteps(), borderSlotSteps(), failAndVoteSteps(), busMessageSteps()),
+	}
+}
+
+// numberEpochs gives each node an epoch of its own, as redis-cli does. Otherwise the first packets would settle that.
+func numberEpochs(ctx context.Context, r *kit.Run) error {
+	for i, id := range fiveNodes() {
+		if err := clusterkit.SendHidden(ctx, r, id, fmt.Sprint("CLUSTER SET-CONFIG-EPOCH ", i+1)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func meetAndAssignSteps() []kit.Step {
+	running := []kit.Need{expect.NoFaults, expect.Running(fiveNodes()...), clusterkit.InClusterMode}
+	isOnline := func(node string) kit.Check { return expect.ClusterInfo(node, "cluster_state", "ok") }
+	return []kit.Step{
+		{
+			Name:   "meet",
+			Needs:  running,
+			Answer: expect.Answer("down", expect.If(isOnline(node1), "online")),
+			Commands: []kit.Cmd{
+				kit.AtLab("for i in 2 3 4 5; do redis-cli -p node-$i cluster meet {host:node-1} {port:node-1}; done"),
+			},
+			Messages: []kit.Messages{kit.See(message.Meet, message.Pong, message.Ping).Of(node1, node2).First(3)},
+			Checks:   []kit.Check{expectAllAcquainted()},
+		},
+		{
+			Name:  "assign",
+			Needs: slices.Concat(running, clusterkit.Needs(needMembers(fiveNodes()...), needPlannedMasters)),
+			Commands: []kit.Cmd{
+				kit.At(node1, "cluster addslotsrange 0 5460"),
+				kit.At(node2, "cluster addslotsrange 5461 10922"),
+				kit.At(node3, "cluster addslotsrange 10923 16383"),
+			},
+			Messages: []kit.Messages{kit.See(message.Ping, message.Pong).From(node3).To(node1)},
+			Checks:   []kit.Check{expect.EachNode(isOnline).In(expect.GossipWithin)},
+		},
+		{
+			Name:     "moved",
+			Needs:    plannedCluster(clusterkit.NoOpenSlots, needBorderSlotAtSource),
+			Commands: []kit.Cmd{cli(node1, "set "+borderKey+" king"), clusterCLI(node1, "set "+borderKey+" king")},
+			Look:     []kit.Cmd{kit.At(node1, "cluster keyslot "+borderKey), kit.At(node1, "select 1")},
+			Checks:   []kit.Check{expect.RefusedByAny("MOVED"), clusterkit.Stored(borderKey)},
+		},
+	}
+}
+
+func setBorderSlot(node, state, other string) kit.Cmd {
+	return kit.At(node, fmt.Sprintf("cluster setslot %d %s {id:%s}", borderSlot, state, other))
+}
+
+func halfMoveBorderSlot() []kit.Cmd {
+	return []kit.Cmd{
+		setBorderSlot(node2, "importing", node3),
+		setBorderSlot(node3, "migrating", node2),
+		kit.At(node3, "migrate {host:node-2} {port:node-2} "+borderKey+" 0 5000"),
+	}
+}
+
+func borderSlotSteps() []kit.Step {
+	const get = "get " + borderKey
+	keyHasMoved := expectBorderKeyOn(node2)
+	return []kit.Step{
+		{
+			Name:     "ask",
+			Needs:    plannedCluster(needBorderSlotAtSource, needBorderKey),
+			Commands: append(halfMoveBorderSlot(), kit.At(node3, get)),
+			Messages: []kit.Messages{kit.See(message.Migrate).First(1)},
+			Checks:   []kit.Check{keyHasMoved, expect.Refused(node3, "ASK")},
+		},
+		{
+			Name:     "asking",
+			Needs:    plannedCluster(needBorderSlotAtSource, needBorderKey, needBorderSlotHalfMoved),
+			Answer:   expect.AnswerWhen("first", "both", askingAppliesOnce),
+			Commands: []kit.Cmd{kit.At(node2, "asking"), kit.At(node2, get), kit.At(node2, get)},
+			Checks:   []kit.Check{expect.Both(expect.Refused(node2, "MOVED"), expect.Called(node2, "get", 1))},
+		},
+		{
+			Name:  "hand-over",
+			Needs: plannedCluster(needBorderKey, needBorderSlotHalfMoved),
+			Commands: []kit.Cmd{
+				setBorderSlot(node2, "node", node2),
+				setBorderSlot(node3, "node", node2),
+				kit.At(node3, get),
+			},
+			Messages: []kit.Messages{kit.See(message.Ping, message.Pong).From(node2).To(node1)},
+			Checks:   []kit.Check{expect.HasSlot(node2, borderSlot).In(expect.GossipWithin)},
+		},
+	}
+}
+
+func failAndVoteSteps() []kit.Step {
+	replicate := func(node string) kit.Cmd { return kit.At(node, "cluster replicate {id:node-3}") }
+	return []kit.Step{
+		{
+			Name:     "replicate",
+			Needs:    plannedCluster(clusterkit.NoOpenSlots),
+			Answer:   expect.Answer("never", expect.If(expectReadAfterReadOnly(node4, "foo"), "readonly")),
+			Commands: []kit.Cmd{kit.At(node3, "set foo bar"), replicate(node4), replicate(node5)},
+			Look:     []kit.Cmd{kit.At(node4, "readonly"), kit.At(node4, "get foo")},
+			Messages: []kit.Messages{kit.See(message.Ping, message.Pong).From(node4).To(node1)},
+			Checks:   []kit.Check{expectBothReplicasKnown(), expectReadAfterReadOnly(node4, "foo")},
+		},
+		{
+			Name:     "fail",
+			Needs:    thirdShardNeeds(),
+			Commands: []kit.Cmd{kit.AtLab("kill " + node3)},
+			Look:     []kit.Cmd{kit.At(node1, "cluster count-failure-reports {id:node-3}")},
+			Messages: []kit.Messages{kit.See(message.Suspicion).Of(node1, node2).First(1), kit.See(message.Fail).First(1)},
+			Checks:   []kit.Check{expect.Considers(node4, node3, lab.HealthFail).In(expect.GossipWithin)},
+		},
+		{
+			Name:     "vote",
+			Needs:    append(thirdShardNeeds(), needThirdMasterDown),
+			Commands: []kit.Cmd{kit.At(node4, "config set "+noFailover+" no")},
+			Messages: []kit.Messages{kit.See(message.VoteRequest, message.Vote), kit.See(message.Pong).From(node4)},
+			Checks: []kit.Check{
+				clusterkit.SlotTakenOver(lab.SlotOf("foo"), node4).In(clusterkit.ElectionTimeout),
+				expect.Follows(node5, node4).In(expect.GossipWithin),
+			},
+		},
+	}
+}
+
+func busMessageSteps() []kit.Step {
+	return []kit.Step{
+		{
+			Name:     "header",
+			Needs:    append(thirdShardNeeds(), clusterkit.Needs(needFourthNodeElected)...),
+			Commands: []kit.Cmd{program.Server(node3)},
+			Messages: []kit.Messages{kit.See(message.Ping, message.Pong).Of(node3, node4).WithGossip().First(3)},
+			Checks:   []kit.Check{expect.Follows(node3, node4).In(expect.GossipWithin)},
+		},
+		{
+			Name:     "publish",
+			Needs:    healthyCluster(needMembers(fiveNodes()...)),
+			Answer:   expect.AnswerWhen("all", "none", othersHavePublication),
+			Commands: []kit.Cmd{kit.At(node1, "publish news hello")},
+			Messages: []kit.Messages{kit.See(message.Publish)},
+			Checks:   []kit.Check{expect.BusMessagesRise(node1, "publish_sent")},
+		},
+	}
+}

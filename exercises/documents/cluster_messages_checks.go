@@ -1,0 +1,79 @@
+package documents
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"redislab/exercises/internal/clusterkit"
+	"redislab/exercises/kit"
+	"redislab/exercises/kit/expect"
+)
+
+// expectAllAcquainted expects every handshake to be complete. cluster_known_nodes alone also counts those under way.
+func expectAllAcquainted() kit.Check {
+	count := expect.ClusterInfo(node2, "cluster_known_nodes", fmt.Sprint(len(fiveNodes())))
+	return expect.That("all 5 nodes know each other", "5 个节点都互相认识",
+		func(ctx context.Context, r *kit.Run) (string, error) {
+			l, err := clusterkit.ReadLayout(ctx, r)
+			if err != nil {
+				return "", err
+			}
+			for _, id := range fiveNodes() {
+				if len(l.WhoKnows(id)) < len(fiveNodes()) {
+					return "", r.Errorf("some nodes don't know %s yet", "还有节点不认识 %s", id)
+				}
+			}
+			return count.Probe(ctx, r)
+		}).In(expect.GossipWithin)
+}
+
+// expectBorderKeyOn lists the slot's keys, because a GET could be redirected and would count as the learner's.
+func expectBorderKeyOn(node string) kit.Check {
+	return expect.That(borderKey+" is on "+node, borderKey+" 在 "+node+" 上",
+		func(ctx context.Context, r *kit.Run) (string, error) {
+			keys, err := expect.Ask(ctx, r, node, "CLUSTER", "GETKEYSINSLOT", fmt.Sprint(borderSlot), "100")
+			if err != nil {
+				return "", err
+			}
+			return keys, expect.ErrorIf(r, !strings.Contains(keys, borderKey), "the key isn't there", "键不在这里")
+		})
+}
+
+func askingAppliesOnce(ctx context.Context, r *kit.Run) (bool, error) {
+	get := []string{"GET", borderKey}
+	reply, err := clusterkit.SendOnOneConnection(ctx, r, node2, []string{"ASKING"}, get, get)
+	return strings.HasPrefix(reply.Text, "MOVED"), err
+}
+
+// expectBothReplicasKnown expects node-4 and node-5 to replicate node-3, and the later voters to know that.
+func expectBothReplicasKnown() kit.Check {
+	return expect.That("node-4 and node-5 replicate node-3", "node-4 和 node-5 都在复制 node-3",
+		func(ctx context.Context, r *kit.Run) (seen string, err error) {
+			for _, replica := range []string{node4, node5} {
+				isKnown := expect.Both(expect.KnowsMaster(node1, replica, node3), expect.KnowsMaster(node2, replica, node3))
+				seen, err = expect.Both(expect.Follows(replica, node3), isKnown).Probe(ctx, r)
+				if err != nil {
+					return seen, err
+				}
+			}
+			return seen, nil
+		}).In(expect.GossipWithin)
+}
+
+func expectReadAfterReadOnly(replica, key string) kit.Check {
+	return expect.That("after READONLY, "+replica+" answers GET "+key, "先发 READONLY，"+replica+" 就会执行 GET "+key,
+		func(ctx context.Context, r *kit.Run) (string, error) {
+			reply, err := clusterkit.SendOnOneConnection(ctx, r, replica, []string{"READONLY"}, []string{"GET", key})
+			if err != nil {
+				return "", err
+			}
+			return reply.String(), reply.Err()
+		}).In(expect.SyncWithin)
+}
+
+// othersHavePublication reports whether node-1 has sent a PUBLISH packet for each other node.
+func othersHavePublication(ctx context.Context, r *kit.Run) (bool, error) {
+	sent, err := expect.BusMessages(ctx, r, node1, "publish_sent")
+	return sent >= int64(len(fiveNodes())-1), err
+}

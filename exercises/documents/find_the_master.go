@@ -1,0 +1,51 @@
+package documents
+
+import (
+	"slices"
+
+	"redislab/exercises/kit"
+	"redislab/exercises/kit/expect"
+	"redislab/lab"
+	"redislab/lab/message"
+)
+
+// findTheMasterLesson: the learner plays a client of Sentinel, before and after a failover.
+func findTheMasterLesson() kit.Exercise {
+	master := watchedMasterRole()
+	victim := watchedVictimRole(master)
+	askAddress := kit.At(sentinel1, "sentinel get-master-addr-by-name mymaster")
+	noFaults := []kit.Need{expect.NoFaults}
+	failoverNeeds := slices.Concat(noFaults, watchedFailoverNeeds(master, victim))
+	return kit.Exercise{
+		ID: FindTheMasterID, Chapter: ChapterID,
+		Topology:  func() lab.Topology { return lab.Sentinel(3, 2) },
+		ExtraTime: failoverWithin,
+		Steps: []kit.Step{
+			{
+				Name:     "address",
+				Roles:    []kit.Role{master},
+				Needs:    slices.Concat(noFaults, watchedGroupNeeds(master), []kit.Need{expect.Running(sentinel1)}),
+				Answer:   expect.Answer("forwards", expect.If(expect.Fails(sentinel1, "ERR", "GET", "name"), "refuses")),
+				Commands: []kit.Cmd{kit.At(sentinel1, "get name"), askAddress, kit.At(master.String(), "set name king")},
+				Checks:   []kit.Check{expectAnyKey(master.String())},
+			},
+			{
+				Name:     "outage",
+				Roles:    []kit.Role{master, victim},
+				Needs:    failoverNeeds,
+				Do:       expect.Sequence(shortenDownAfter, shortenFailovers),
+				Commands: []kit.Cmd{kit.AtLab("kill " + victim.String()), cli(victim.String(), "set city paris")},
+				Messages: []kit.Messages{kit.See(message.Promote).First(1)},
+				Checks:   []kit.Check{expect.Both(expectSentinelsNameSuccessor(victim), expect.Down(victim.String()))},
+			},
+			{
+				Name:     "ask-again",
+				Roles:    []kit.Role{master, returningVictimRole(master)},
+				Needs:    slices.Concat(failoverNeeds, []kit.Need{needSuccessor(victim, master)}),
+				Commands: []kit.Cmd{askAddress, kit.At(master.String(), "set city paris")},
+				Look:     []kit.Cmd{kit.At(master.String(), "get name")},
+				Checks:   []kit.Check{expect.Reply(master.String(), "1", "EXISTS", "city")},
+			},
+		},
+	}
+}

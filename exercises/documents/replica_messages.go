@@ -1,0 +1,147 @@
+package documents
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"redislab/exercises/internal/program"
+	"redislab/exercises/internal/replkit"
+	"redislab/exercises/kit"
+	"redislab/exercises/kit/expect"
+	"redislab/lab"
+	"redislab/lab/message"
+	"redislab/node/config/confline"
+)
+
+// replicaMessagesLesson: the learner reads what a master and its replicas say, and then fails over by hand.
+func replicaMessagesLesson() kit.Exercise {
+	return kit.Exercise{
+		ID: ReplicaMessagesID, Chapter: ChapterID,
+		Needs: []lab.Capability{lab.CanOneWay},
+		Topology: func() lab.Topology {
+			return replkit.With(lab.OneToMany(2).With(lab.Set("repl-diskless-sync", "no")), replkit.NoReplPings())
+		},
+		Begin: expect.Sequence(
+			program.Unstarted("replicaof", node2, node3),
+			kit.Lines(kit.At(node1, "set name king")),
+		),
+		Steps: slices.Concat(syncMessageSteps(), linkMessageSteps(), []kit.Step{failoverByHandStep()}),
+	}
+}
+
+func syncMessageSteps() []kit.Step {
+	return []kit.Step{
+		{
+			Name:  "full",
+			Needs: append(restartNeeds(), needData(node1)),
+			Commands: []kit.Cmd{
+				program.Append("node-2/redis.conf", slaveOf(node1)),
+				program.Server(node2),
+			},
+			Look:     []kit.Cmd{kit.At(node2, "get name")},
+			Messages: []kit.Messages{kit.See(message.PSync, message.Snapshot).Of(node2)},
+			Checks:   []kit.Check{expect.Follows(node2, node1), expectCopy(node2, node1)},
+		},
+		{
+			Name:     "stream",
+			Needs:    psyncNeeds(node2),
+			Commands: []kit.Cmd{kit.At(node1, "set city paris")},
+			Look:     []kit.Cmd{kit.At(node2, "get city"), infoLines(node1, "replication", "backlog")},
+			Messages: []kit.Messages{kit.See(message.Write).To(node2)},
+			Checks:   []kit.Check{offsetGrows(), expect.InSync(node2, node1)},
+		},
+		{
+			Name:       "partial",
+			ResumeNeed: replicaHasNotStopped,
+			Needs:      restartNeeds(),
+			Commands:   []kit.Cmd{kit.AtLab("stop " + node2), kit.At(node1, "set city rome"), program.Server(node2)},
+			Look:       []kit.Cmd{kit.At(node2, "get city")},
+			Messages:   []kit.Messages{kit.See(message.PSync, message.Write).Of(node2)},
+			Checks:     []kit.Check{servesPartialResync(), expect.InSync(node2, node1)},
+		},
+	}
+}
+
+func linkMessageSteps() []kit.Step {
+	return []kit.Step{
+		{
+			Name:     "handshake",
+			Needs:    psyncNeeds(node2),
+			Commands: []kit.Cmd{program.Server(node3), kit.At(node3, slaveOf(node1))},
+			Messages: []kit.Messages{kit.See(message.Handshake).Of(node3)},
+			Checks:   []kit.Check{expect.Follows(node3, node1)},
+		},
+		{
+			Name: "heartbeat",
+			Needs: []kit.Need{
+				noFaultsExceptBetween(node1, node2), expect.Running(node1, node2), leadsPSync, unlessCut(copiesNode1(node2)),
+			},
+			Answer: expect.Answer("again", expect.If(expectCopy(node2, node1), "once")),
+			Commands: []kit.Cmd{
+				kit.AtLab("cut-one-way " + node1 + " " + node2),
+				kit.At(node1, "incr visits"),
+				kit.AtLab("wait 2s"),
+				kit.At(node2, "get visits"),
+				kit.AtLab("heal"),
+			},
+			Look: []kit.Cmd{infoLines(node1, "replication", "lag")},
+			Messages: []kit.Messages{
+				kit.See(message.Ack).From(node2).WithRepeats().First(2),
+				kit.See(message.Write, message.Ack).Of(node2),
+			},
+			Checks: []kit.Check{expect.Both(offsetGrows(), expect.InSync(node2, node1)).In(expect.SyncWithin)},
+		},
+	}
+}
+
+func failoverByHandStep() kit.Step {
+	return kit.Step{
+		Name:  "by-hand",
+		Needs: []kit.Need{expect.NoFaults, expect.Running(node2, node3), siblingsUntilPromotion},
+		Commands: []kit.Cmd{
+			kit.AtLab("kill " + node1),
+			kit.At(node2, "slaveof no one"),
+			kit.At(node2, "config rewrite"),
+			kit.At(node3, slaveOf(node2)),
+			kit.At(node3, "config rewrite"),
+		},
+		Look: []kit.Cmd{kit.AtLab("cat node-3/redis.conf | grep replicaof")},
+		Checks: []kit.Check{
+			expect.Both(expect.Role(node2, "master"), expect.Down(node1)),
+			expect.Follows(node3, node2),
+			expectRolesSaved(node2, node3),
+		},
+	}
+}
+
+// slaveOf returns the command, or the directive, in the fourth document's spelling.
+func slaveOf(master string) string { return "slaveof {host:" + master + "} {port:" + master + "}" }
+
+// expectRolesSaved expects a master and its replica to keep their roles when they restart.
+func expectRolesSaved(master, replica string) kit.Check {
+	return expect.That("both nodes' files have the new roles", "两个节点的配置文件都记下了新角色",
+		func(_ context.Context, r *kit.Run) (string, error) {
+			r.CiteSource(kit.FromFiles)
+			stale := savedMasterLine(r, master)
+			if stale != "" {
+				return stale, r.Errorf("the file of %s still names a master", "%s 的配置文件里还写着主节点", master)
+			}
+			line := savedMasterLine(r, replica)
+			if !strings.HasSuffix(line, r.Expand(" {port:"+master+"}")) {
+				return line, r.Errorf("the file of %s doesn't name %s", "%s 的配置文件里没有写 %s", replica, master)
+			}
+			return replica + "/redis.conf: " + line, nil
+		})
+}
+
+// savedMasterLine returns the line of a node's file that makes it a replica, or "".
+func savedMasterLine(r *kit.Run, node string) (last string) {
+	for text := range strings.Lines(r.Lab.MustNode(node).SavedConfig()) {
+		line := confline.Parse(text)
+		if line.HasPrefix("replicaof") || line.HasPrefix("slaveof") {
+			last = strings.TrimSpace(text)
+		}
+	}
+	return last
+}

@@ -1,0 +1,159 @@
+package documents
+
+import (
+	"context"
+	"slices"
+
+	"redislab/exercises/internal/program"
+	"redislab/exercises/kit"
+	"redislab/exercises/kit/expect"
+	"redislab/lab"
+	"redislab/lab/message"
+)
+
+// quickDownAfter is the down-after-milliseconds that the prose of the third and the fourth document states.
+const quickDownAfter = "3000"
+
+// sentinelMessagesLesson: the learner reads what sentinels say to the nodes and to each other.
+func sentinelMessagesLesson() kit.Exercise {
+	master := watchedMasterRole()
+	return kit.Exercise{
+		ID: SentinelMessagesID, Chapter: ChapterID,
+		Needs:     []lab.Capability{lab.CanFault},
+		Topology:  sentinelsWithDefaults,
+		ExtraTime: failoverWithin,
+		Begin:     program.Unstarted("sentinel", threeSentinels()...),
+		Steps:     slices.Concat(discoveryMessageSteps(master), failoverMessageSteps(master)),
+	}
+}
+
+func discoveryMessageSteps(master kit.Role) []kit.Step {
+	id := master.String()
+	needs := append([]kit.Need{expect.NoFaults}, watchedGroupNeeds(master)...)
+	monitor := program.Append("sentinel-$i/sentinel.conf", "sentinel monitor mymaster {host:"+id+"} {port:"+id+"} 2")
+	return []kit.Step{
+		{
+			Name:     "links",
+			Roles:    []kit.Role{master},
+			Needs:    needs,
+			Commands: []kit.Cmd{program.Each(3, monitor), program.Sentinel(sentinel1)},
+			Look:     []kit.Cmd{cli(id, "client list | grep name=sentinel")},
+			Messages: []kit.Messages{
+				kit.See(message.Connect).From(sentinel1).To(id).First(3),
+				kit.See(message.Info).Of(sentinel1, id).First(2),
+			},
+			Checks: []kit.Check{
+				expectMasterField(sentinel1, "num-slaves", "2").
+					Named("sentinel-1 has found 2 replicas", "sentinel-1 发现了 2 个从节点"),
+			},
+		},
+		{
+			Name:     "hello",
+			Roles:    []kit.Role{master},
+			Needs:    slices.Concat(needs, []kit.Need{expect.Running(sentinel1)}),
+			Commands: []kit.Cmd{program.Sentinel(sentinel2), program.Sentinel(sentinel3)},
+			Messages: []kit.Messages{
+				kit.See(message.Hello).From(sentinel2).To(id).First(1),
+				kit.See(message.Connect).From(sentinel1).To(sentinel2).First(1),
+				kit.See(message.Connect).From(sentinel2).To(sentinel1).First(1),
+			},
+			Checks: []kit.Check{onEverySentinel("num-other-sentinels", "2")},
+		},
+	}
+}
+
+func failoverMessageSteps(master kit.Role) []kit.Step {
+	victim, returning := watchedVictimRole(master), returningVictimRole(master)
+	id := victim.String()
+	stillUp := expectMasterField(sentinel2, "flags", "master").
+		Named("sentinel-2 still considers the master up", "sentinel-2 仍认为主节点在线")
+	return []kit.Step{
+		{
+			Name:  "opinion",
+			Roles: []kit.Role{master},
+			Needs: slices.Concat(
+				[]kit.Need{noFaultsExceptBetween(sentinel1, master.String())},
+				watchedGroupNeeds(master),
+				[]kit.Need{expect.Running(threeSentinels()...)},
+			),
+			Do:       shortenDownAfter,
+			Answer:   expect.Answer("failover", expect.If(stillUp, "stays")),
+			Commands: []kit.Cmd{kit.AtLab("cut " + sentinel1 + " " + master.String())},
+			Messages: []kit.Messages{kit.See(message.Opinion).Of(sentinel1, sentinel2).First(2)},
+			Checks:   []kit.Check{expectSubjectivelyDown(sentinel1), stillUp},
+		},
+		{
+			Name:     "elect",
+			Roles:    []kit.Role{master, victim},
+			Needs:    append([]kit.Need{noFaultsExceptBetween(sentinel1, id)}, watchedFailoverNeeds(master, victim)...),
+			Do:       expect.Sequence(shortenDownAfter, shortenFailovers, reconnectFirstSentinel(victim)),
+			Commands: []kit.Cmd{kit.AtLab("kill " + id)},
+			Messages: []kit.Messages{
+				kit.See(message.LeaderVote),
+				kit.See(message.Promote).First(1),
+				kit.See(message.Repoint).First(1),
+			},
+			Checks: []kit.Check{expect.Both(expectSentinelsNameSuccessor(victim), expect.Down(id))},
+		},
+		{
+			Name:  "return",
+			Roles: []kit.Role{master, returning},
+			Needs: slices.Concat(
+				[]kit.Need{expect.NoFaults}, watchedFailoverNeeds(master, victim), []kit.Need{needSuccessor(victim, master)},
+			),
+			Commands: []kit.Cmd{program.Server(id)},
+			Messages: []kit.Messages{kit.See(message.Repoint).To(id).First(1)},
+			Checks:   []kit.Check{expect.Follows(id, master.String()).In(failoverWithin)},
+		},
+	}
+}
+
+func shortenDownAfter(ctx context.Context, r *kit.Run) error {
+	for _, id := range threeSentinels() {
+		_, err := expect.Ask(ctx, r, id, "SENTINEL", "SET", lab.MyMaster, "down-after-milliseconds", quickDownAfter)
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// reconnectFirstSentinel heals the learner's cut, and waits until sentinel-1 hears from the master again.
+func reconnectFirstSentinel(master kit.Role) expect.Action {
+	return func(ctx context.Context, r *kit.Run) error {
+		if err := r.Lab.Do(ctx, "heal"); err != nil {
+			return err
+		}
+		if !isRunning(r, master.In(r)) {
+			return nil
+		}
+		return expect.Await(expectMasterField(sentinel1, "flags", "master"))(ctx, r)
+	}
+}
+
+// expectMasterField expects a value in one sentinel's reply to SENTINEL MASTER.
+func expectMasterField(sentinel, field, want string) kit.Check {
+	return expect.That(sentinel+" reports "+field+" "+want, sentinel+" 报告 "+field+" 为 "+want,
+		func(ctx context.Context, r *kit.Run) (string, error) {
+			fields, err := expect.SentinelMaster(ctx, r, sentinel, lab.MyMaster)
+			if err != nil {
+				return "", err
+			}
+			seen := field + ": " + fields[field]
+			r.Cite(ctx, seen, "")
+			return seen, expect.ErrorIf(r, fields[field] != want, "not %s", "不是 %s", want)
+		}).In(expect.GossipWithin)
+}
+
+func expectSubjectivelyDown(sentinel string) kit.Check {
+	return expect.That(sentinel+" considers the master subjectively down", sentinel+" 认为主节点主观下线",
+		func(ctx context.Context, r *kit.Run) (string, error) {
+			fields, err := expect.SentinelMaster(ctx, r, sentinel, lab.MyMaster)
+			if err != nil {
+				return "", err
+			}
+			seen := "flags: " + fields["flags"]
+			r.Cite(ctx, seen, "")
+			return seen, expect.ErrorIf(r, !expect.HasFlag(fields, "s_down"), "no s_down yet", "还没有 s_down")
+		}).In(expect.GossipWithin)
+}
