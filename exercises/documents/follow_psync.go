@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/message"
 )
 
 // psyncLesson: the learner causes full and partial resyncs. Restored nodes have new counters and an empty backlog, so
@@ -42,8 +43,8 @@ func psyncRequestSteps() []kit.Step {
 			Name:     "write",
 			Needs:    psyncNeeds(node2),
 			Answer:   expect.AnswerWhen("master", "replica", masterRunsReads),
-			Commands: []kit.Cmd{cli(node1, "set name king")},
-			Look:     []kit.Cmd{cli(node1, "get name"), cli(node2, "get name")},
+			Commands: []kit.Cmd{cli(node1, "set name king"), cli(node1, "get name"), cli(node2, "get name")},
+			Messages: []kit.Messages{kit.See(message.Write).To(node2)},
 			Checks:   []kit.Check{offsetGrows(), expect.InSync(node2, node1)},
 		},
 		{
@@ -70,19 +71,21 @@ func overflowBacklog() kit.Cmd { return kit.AtLab("write " + node1 + " 200000") 
 func psyncArgumentSteps() []kit.Step {
 	return []kit.Step{
 		{
-			Name:     "offset",
-			Needs:    psyncNeeds(node2),
-			Commands: []kit.Cmd{cli(node1, "set city paris")},
-			Look: []kit.Cmd{
-				infoLines(node1, "replication", "master_repl_offset"), infoLines(node2, "replication", "slave_repl_offset"),
+			Name:  "offset",
+			Needs: psyncNeeds(node2),
+			Commands: []kit.Cmd{
+				infoLines(node1, "replication", "master_repl_offset"),
+				cli(node1, "set city paris"),
+				infoLines(node1, "replication", "master_repl_offset"),
 			},
-			Checks: []kit.Check{offsetGrows(), expect.InSync(node2, node1)},
+			Messages: []kit.Messages{kit.See(message.Ack).From(node2)},
+			Look:     []kit.Cmd{infoLines(node2, "replication", "slave_repl_offset")},
+			Checks:   []kit.Check{offsetGrows(), expect.InSync(node2, node1)},
 		},
 		{
 			Name:     "backlog",
 			Needs:    psyncNeeds(node2),
-			Commands: []kit.Cmd{cli(node1, shrinkBacklog), overflowBacklog()},
-			Look:     []kit.Cmd{infoLines(node1, "replication", "backlog")},
+			Commands: []kit.Cmd{cli(node1, shrinkBacklog), overflowBacklog(), infoLines(node1, "replication", "backlog")},
 			Checks: []kit.Check{
 				expect.Config(node1, "repl-backlog-size", "16384"),
 				expect.Rises(node1, "replication", "repl_backlog_first_byte_offset", 1).
@@ -92,8 +95,9 @@ func psyncArgumentSteps() []kit.Step {
 		{
 			Name:     "run-id",
 			Needs:    restartNeeds(),
-			Commands: []kit.Cmd{kit.AtLab("stop " + node2), program.Server(node2)},
-			Look:     []kit.Cmd{infoLines(node2, "server", "run_id"), infoLines(node2, "replication", "master_replid")},
+			Commands: []kit.Cmd{kit.AtLab("stop " + node2), program.Server(node2), infoLines(node1, "server", "run_id")},
+			Look:     []kit.Cmd{infoLines(node2, "server", "run_id"), infoLines(node1, "replication", "master_replid")},
+			Messages: []kit.Messages{kit.See(message.PSync).Of(node2)},
 			Checks:   []kit.Check{hasNewRunID(node2), expect.Follows(node2, node1), sharesHistory(node2, node1)},
 		},
 	}
@@ -116,6 +120,7 @@ func fullResyncSteps() []kit.Step {
 			Answer:   expect.Answer("kept", expect.If(expect.NoKey(node3, "stray"), "gone")),
 			Commands: []kit.Cmd{attach(node3, node1)},
 			Look:     []kit.Cmd{cli(node3, "get stray"), cli(node3, "get name")},
+			Messages: []kit.Messages{kit.See(message.PSync, message.Snapshot).Of(node3)},
 			Checks:   []kit.Check{expect.Follows(node3, node1), sharesHistory(node3, node1), expect.NoKey(node3, "stray")},
 		},
 	}
@@ -129,6 +134,7 @@ func partialResyncSteps() []kit.Step {
 			Name:     "reconnect",
 			Needs:    psyncNeeds(node2, node3),
 			Commands: []kit.Cmd{cli(node1, "client kill type replica")},
+			Messages: []kit.Messages{kit.See(message.PSync)},
 			Look:     counters,
 			Checks:   []kit.Check{servesPartialResync(), expect.InSync(node2, node1), expect.InSync(node3, node1)},
 		},
@@ -138,6 +144,7 @@ func partialResyncSteps() []kit.Step {
 			Needs:      restartNeeds(),
 			Answer:     expect.Answer("full", expect.If(servesPartialResync(), "partial")),
 			Commands:   []kit.Cmd{stop, cli(node1, "set city rome"), start},
+			Messages:   []kit.Messages{kit.See(message.PSync, message.Write).Of(node2)},
 			Look:       counters,
 			Checks:     []kit.Check{hasNewRunID(node2), offsetGrows(), servesPartialResync(), expect.InSync(node2, node1)},
 		},
@@ -146,6 +153,7 @@ func partialResyncSteps() []kit.Step {
 			Needs:    restartNeeds(),
 			Do:       kit.Lines(kit.At(node1, shrinkBacklog)), // a restart may have undone the learner's setting
 			Commands: []kit.Cmd{stop, overflowBacklog(), start},
+			Messages: []kit.Messages{kit.See(message.PSync, message.Snapshot).Of(node2)},
 			Look:     counters,
 			Checks:   []kit.Check{hasNewRunID(node2), servesFullResync(), expect.InSync(node2, node1)},
 		},
@@ -155,6 +163,7 @@ func partialResyncSteps() []kit.Step {
 			Needs:      []kit.Need{expect.NoFaults, expect.Running(node2, node3), siblingsUntilPromotion},
 			Answer:     expect.Answer("full", expect.If(expect.Info(node2, "stats", "sync_full", "0"), "partial")),
 			Commands:   []kit.Cmd{kit.AtLab("kill " + node1), cli(node2, "replicaof no one"), attach(node3, node2)},
+			Messages:   []kit.Messages{kit.See(message.PSync).Of(node3, node2)},
 			Look:       []kit.Cmd{infoLines(node2, "replication", "master_replid"), infoLines(node2, "stats", "sync_")},
 			Checks: []kit.Check{
 				expect.Down(node1), expect.Role(node2, "master"), expect.Follows(node3, node2), sharesHistory(node3, node2),
