@@ -34,12 +34,12 @@ func clusterMessagesLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: ClusterMessagesID, Chapter: ChapterID,
 		Topology: func() lab.Topology {
+			waits := lab.Set(noFailover, "yes")
 			return lab.Cluster(len(fiveNodes()), 0,
 				quickNodeTimeout(),
-				lab.Set(noFailover, "yes"),
 				lab.Set(clusterkit.ValidityFactorDirective, "0"),
 				lab.Set("cluster-migration-barrier", "2"), // both replicas stay with their master
-			).Unassembled()
+			).WithNode(node4, waits).WithNode(node5, waits).Unassembled()
 		},
 		Begin: numberEpochs,
 		Steps: slices.Concat(meetAndAssignSteps(), borderSlotSteps(), failAndVoteSteps(), busMessageSteps()),
@@ -67,8 +67,12 @@ func meetAndAssignSteps() []kit.Step {
 			Commands: []kit.Cmd{
 				kit.AtLab("for i in 2 3 4 5; do redis-cli -p node-$i cluster meet {host:node-1} {port:node-1}; done"),
 			},
-			Messages: []kit.Messages{kit.See(message.Meet, message.Pong, message.Ping).Of(node1, node2).First(3)},
-			Checks:   []kit.Check{expectAllAcquainted()},
+			Messages: []kit.Messages{
+				kit.See(message.Meet).From(node2).To(node1).First(1),
+				kit.See(message.Pong).From(node1).To(node2).WithRepeats().First(1),
+				kit.See(message.Ping).From(node2).To(node1).WithRepeats().First(1),
+			},
+			Checks: []kit.Check{expectAllAcquainted()},
 		},
 		{
 			Name:  "assign",
@@ -174,8 +178,11 @@ func busMessageSteps() []kit.Step {
 			Name:     "header",
 			Needs:    append(thirdShardNeeds(), clusterkit.Needs(needFourthNodeElected)...),
 			Commands: []kit.Cmd{program.Server(node3)},
-			Messages: []kit.Messages{kit.See(message.Ping, message.Pong).Of(node3, node4).WithGossip().First(3)},
-			Checks:   []kit.Check{expect.Follows(node3, node4).In(expect.GossipWithin)},
+			Messages: []kit.Messages{
+				kit.See(message.Ping, message.Pong).From(node3).To(node4).WithRepeats().First(1),
+				kit.See(message.Ping, message.Pong).Of(node3, node4).WithGossip().First(2),
+			},
+			Checks: []kit.Check{expect.Follows(node3, node4).In(expect.GossipWithin)},
 		},
 		{
 			Name:     "publish",

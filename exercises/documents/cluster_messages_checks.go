@@ -51,10 +51,15 @@ func expectBothReplicasKnown() kit.Check {
 	return expect.That("node-4 and node-5 replicate node-3", "node-4 和 node-5 都在复制 node-3",
 		func(ctx context.Context, r *kit.Run) (seen string, err error) {
 			for _, replica := range []string{node4, node5} {
-				isKnown := expect.Both(expect.KnowsMaster(node1, replica, node3), expect.KnowsMaster(node2, replica, node3))
-				seen, err = expect.Both(expect.Follows(replica, node3), isKnown).Probe(ctx, r)
-				if err != nil {
-					return seen, err
+				for _, check := range []kit.Check{
+					expect.Follows(replica, node3),
+					expect.KnowsMaster(node2, replica, node3),
+					expect.KnowsMaster(node1, replica, node3),
+				} {
+					seen, err = check.Probe(ctx, r)
+					if err != nil {
+						return seen, err
+					}
 				}
 			}
 			return seen, nil

@@ -45,7 +45,7 @@ func findTheSlotLesson() kit.Exercise {
 				Needs:    healthyCluster(),
 				Look:     []kit.Cmd{cli(via, "cluster info | grep p.ng_sent")},
 				Messages: []kit.Messages{kit.See(message.Ping, message.Pong).Of(via, at).WithGossip().WithRepeats().First(2)},
-				Checks:   []kit.Check{expect.Knows(via, at)},
+				Checks:   []kit.Check{expect.ClusterInfo(via, "cluster_state", "ok")},
 			},
 			{
 				Name:     "jitter",

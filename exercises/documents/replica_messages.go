@@ -122,12 +122,17 @@ func slaveOf(master string) string { return "slaveof {host:" + master + "} {port
 func expectRolesSaved(master, replica string) kit.Check {
 	return expect.That("both nodes' files have the new roles", "两个节点的配置文件都记下了新角色",
 		func(_ context.Context, r *kit.Run) (string, error) {
-			r.CiteSource(kit.FromFiles)
-			stale := savedMasterLine(r, master)
+			stale, err := savedMasterLine(r, master)
+			if err != nil {
+				return "", err
+			}
 			if stale != "" {
 				return stale, r.Errorf("the file of %s still names a master", "%s 的配置文件里还写着主节点", master)
 			}
-			line := savedMasterLine(r, replica)
+			line, err := savedMasterLine(r, replica)
+			if err != nil {
+				return "", err
+			}
 			if !strings.HasSuffix(line, r.Expand(" {port:"+master+"}")) {
 				return line, r.Errorf("the file of %s doesn't name %s", "%s 的配置文件里没有写 %s", replica, master)
 			}
@@ -136,12 +141,13 @@ func expectRolesSaved(master, replica string) kit.Check {
 }
 
 // savedMasterLine returns the line of a node's file that makes it a replica, or "".
-func savedMasterLine(r *kit.Run, node string) (last string) {
-	for text := range strings.Lines(r.Lab.MustNode(node).SavedConfig()) {
+func savedMasterLine(r *kit.Run, node string) (last string, err error) {
+	file, err := r.ReadFile(r.Lab.MustNode(node).ConfigFile())
+	for text := range strings.Lines(string(file)) {
 		line := confline.Parse(text)
 		if line.HasPrefix("replicaof") || line.HasPrefix("slaveof") {
 			last = strings.TrimSpace(text)
 		}
 	}
-	return last
+	return last, err
 }

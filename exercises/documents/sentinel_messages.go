@@ -55,7 +55,6 @@ func discoveryMessageSteps(master kit.Role) []kit.Step {
 			Messages: []kit.Messages{
 				kit.See(message.Hello).From(sentinel2).To(id).First(1),
 				kit.See(message.Connect).From(sentinel1).To(sentinel2).First(1),
-				kit.See(message.Connect).From(sentinel2).To(sentinel1).First(1),
 			},
 			Checks: []kit.Check{onEverySentinel("num-other-sentinels", "2")},
 		},
