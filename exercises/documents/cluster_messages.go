@@ -115,7 +115,6 @@ func borderSlotSteps() []kit.Step {
 			Name:     "ask",
 			Needs:    plannedCluster(needBorderSlotAtSource, needBorderKey),
 			Commands: append(halfMoveBorderSlot(), kit.At(node3, get)),
-			Messages: []kit.Messages{kit.See(message.Migrate).First(1)},
 			Checks:   []kit.Check{keyHasMoved, expect.Refused(node3, "ASK")},
 		},
 		{

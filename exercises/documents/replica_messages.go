@@ -69,8 +69,11 @@ func linkMessageSteps() []kit.Step {
 			Name:     "handshake",
 			Needs:    psyncNeeds(node2),
 			Commands: []kit.Cmd{program.Server(node3), kit.At(node3, slaveOf(node1))},
-			Messages: []kit.Messages{kit.See(message.Handshake).Of(node3)},
-			Checks:   []kit.Check{expect.Follows(node3, node1)},
+			Messages: []kit.Messages{
+				kit.See(message.Handshake).Of(node3).First(2),
+				kit.See(message.Handshake, message.PSync).From(node3),
+			},
+			Checks: []kit.Check{expect.Follows(node3, node1)},
 		},
 		{
 			Name: "heartbeat",

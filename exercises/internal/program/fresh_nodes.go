@@ -20,7 +20,9 @@ func Unstarted(directive string, nodes ...string) expect.Action {
 		for _, id := range slices.Backward(nodes) { // a master that stops waits for its replicas
 			n := r.Lab.MustNode(id)
 			lines := slices.DeleteFunc(strings.SplitAfter(n.SavedConfig(), "\n"), func(l string) bool {
-				return confline.Parse(l).HasPrefix(directive)
+				line := confline.Parse(l)
+				isAddress := strings.HasPrefix(line.Name(), "sentinel announce-") // or its peers would bypass the lab's network
+				return line.HasPrefix(directive) && !isAddress
 			})
 			err := errors.Join(n.Stop(ctx), n.SaveConfig(strings.Join(lines, "")))
 			for _, name := range []string{filepath.Base(n.LogFile()), "dump.rdb", "nodes.conf"} {
