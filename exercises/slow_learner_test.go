@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"redislab/exercises/kit"
-	"redislab/exercises/walkthrough"
 	"redislab/lab/inproc"
 	"redislab/node/testset"
 )
@@ -21,17 +20,6 @@ func TestSlowReaders(t *testing.T) {
 		t.Run(ex.ID, func(t *testing.T) {
 			inproc.Bubble(t, func(t *testing.T) { runWithReadingPauses(t, ex) })
 		})
-	}
-}
-
-func TestSlowReadersOfTheMainRoutes(t *testing.T) {
-	testset.Release.Only(t)
-	for _, route := range walkthrough.Routes() {
-		for _, ex := range route.Lessons() {
-			t.Run(ex.ID, func(t *testing.T) {
-				inproc.Bubble(t, func(t *testing.T) { runWithReadingPauses(t, ex) })
-			})
-		}
 	}
 }
 

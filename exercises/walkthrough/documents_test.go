@@ -21,3 +21,10 @@ func TestDocuments(t *testing.T) {
 		t.Run(d.ID, func(t *testing.T) { lessontest.Run(t, d.Lessons()) })
 	}
 }
+
+// TestMainRoutes plays the steps that the screen shows.
+func TestMainRoutes(t *testing.T) {
+	for _, d := range walkthrough.Routes() {
+		t.Run(d.ID, func(t *testing.T) { lessontest.Run(t, d.Lessons()) })
+	}
+}

@@ -53,11 +53,8 @@ type Learner interface {
 	CanRun(kit.Exercise) bool
 }
 
-// IsPassed reports whether the learner has passed the step, here or in the lesson that it comes from.
-func (s Step) IsPassed(l Learner) bool {
-	origin := s.Origin()
-	return l.HasPassed(origin.Lesson.ID, origin.Name())
-}
+// IsPassed reports whether the learner has passed the step.
+func (s Step) IsPassed(l Learner) bool { return l.HasPassed(s.Lesson.ID, s.Name()) }
 
 // Counts reports whether one of the section's steps counts as passed. On a main route, all of them count for a learner
 // who has finished another version of the section.

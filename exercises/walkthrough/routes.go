@@ -9,7 +9,7 @@ import (
 )
 
 // Routes returns the main routes of the documents. A route has its document's ID, sections and claims, but fewer steps.
-// It takes each of its lessons whole, on one lab. Some of those lessons aren't in the curriculum: see Step.Origin.
+// It takes each of its lessons whole, on one lab.
 // All callers share the result, and must not change it.
 func Routes() []Document { return builtRoutes() }
 
@@ -17,12 +17,8 @@ func Routes() []Document { return builtRoutes() }
 func FindRoute(id string) (Document, bool) { return findDocument(Routes(), id) }
 
 var builtRoutes = sync.OnceValue(func() (all []Document) {
-	lessons := slices.Clone(curriculum())
-	for _, s := range stories(curriculum()) {
-		lessons = append(lessons, s.build(curriculum()))
-	}
 	for i, labs := range routeLabs() {
-		all = append(all, buildRoute(Documents()[i], labs, lessons))
+		all = append(all, buildRoute(Documents()[i], labs))
 	}
 	return all
 })
@@ -68,13 +64,11 @@ func routeLabs() [][]routeLab {
 	}
 }
 
-func buildRoute(long Document, labs []routeLab, lessons []kit.Exercise) Document {
+func buildRoute(long Document, labs []routeLab) Document {
 	route := long
-	route.Sections = nil
-	taken := map[string]int{} // how many steps of each lesson of the curriculum
+	route.Sections, route.IsHandsOn = nil, true
 	for _, l := range labs {
-		lesson := findLesson(lessons, l.lesson)
-		route.IsHandsOn = route.IsHandsOn || lesson.Chapter == documents.ChapterID
+		lesson := findLesson(curriculum(), l.lesson)
 		for i := range lesson.Steps {
 			step := Step{lesson, i}
 			if slices.Contains(l.firstSteps, step.Name()) {
@@ -85,12 +79,11 @@ func buildRoute(long Document, labs []routeLab, lessons []kit.Exercise) Document
 			}
 			section := &route.Sections[len(route.Sections)-1]
 			section.Steps = append(section.Steps, step)
-			taken[step.Origin().Lesson.ID]++
 		}
 	}
-	isTakenWhole := func(ex *kit.Exercise) bool { return taken[ex.ID] == len(ex.Steps) }
+	isOnRoute := func(ex *kit.Exercise) bool { return ex.Chapter == documents.ChapterID }
 	for i, s := range long.Sections {
-		route.Sections[i].Deeper = slices.DeleteFunc(s.material(), isTakenWhole)
+		route.Sections[i].Deeper = slices.DeleteFunc(s.material(), isOnRoute)
 	}
 	return route
 }

@@ -1,20 +1,14 @@
 package walkthrough_test
 
 import (
-	"path"
+	"maps"
 	"slices"
-	"strings"
 	"testing"
 
 	"redislab/exercises"
 	"redislab/exercises/documents"
-	"redislab/exercises/internal/lessontest"
 	"redislab/exercises/kit"
 	"redislab/exercises/walkthrough"
-	"redislab/lab"
-	"redislab/lab/inproc"
-	"redislab/lab/proc"
-	"redislab/node/testset"
 )
 
 func TestRoutesAreShortAndTakeEachLabWhole(t *testing.T) {
@@ -69,7 +63,7 @@ func TestRoutesLoseNothing(t *testing.T) {
 func whoPassed(sections ...walkthrough.Section) (l learner) {
 	for _, s := range sections {
 		for _, step := range s.Steps {
-			l = append(l, step.Origin().Lesson.ID+" "+step.Origin().Name())
+			l = append(l, step.Lesson.ID+" "+step.Name())
 		}
 	}
 	return l
@@ -83,74 +77,19 @@ func TestMinutes(t *testing.T) {
 	}
 }
 
-// routeLessons returns each lesson of the five routes once.
-func routeLessons() (all []kit.Exercise) {
+// So the tests of that chapter cover the routes, and a route's checkpoints are its own.
+func TestEachLessonOfTheChapterIsOnOneRoute(t *testing.T) {
+	routes := map[string]int{}
 	for _, route := range walkthrough.Routes() {
-		all = append(all, route.Lessons()...)
-	}
-	slices.SortFunc(all, func(a, b kit.Exercise) int { return strings.Compare(a.ID, b.ID) })
-	return slices.CompactFunc(all, func(a, b kit.Exercise) bool { return a.ID == b.ID })
-}
-
-// stories leaves out the hands-on lessons, which their chapter tests.
-func stories() []kit.Exercise {
-	return slices.DeleteFunc(routeLessons(), func(ex kit.Exercise) bool { return ex.Chapter == documents.ChapterID })
-}
-
-func TestStoriesAreValid(t *testing.T) {
-	for _, err := range kit.Validate(stories()) {
-		t.Error(err)
-	}
-}
-
-// byOrigin names the answers as the curriculum does, so that a borrowed step must give the answer recorded there.
-func byOrigin(t *testing.T, answers kit.Answers) kit.Answers {
-	renamed := kit.Answers{}
-	for name, answer := range answers {
-		if strings.HasPrefix(name, "stories/") {
-			name = path.Join(strings.Split(name, "/")[2:]...)
+		for _, ex := range route.Lessons() {
+			routes[ex.ID]++
 		}
-		if other, ok := renamed[name]; ok && other != answer {
-			t.Errorf("%s: two stories answer %q and %q", name, other, answer)
-		}
-		renamed[name] = answer
 	}
-	return renamed
-}
-
-func simulated(testing.TB) lab.Backend { return inproc.Sim() }
-
-func TestStories(t *testing.T) {
-	testset.All.Only(t)
-	lessontest.CheckAnswers(t, byOrigin(t, kit.TestSimIn(t, simulated, stories(), kit.Do)))
-}
-
-func TestStoriesWatched(t *testing.T) {
-	testset.Release.Only(t)
-	lessontest.CheckAnswers(t, byOrigin(t, kit.TestSimIn(t, simulated, stories(), kit.Watch)))
-}
-
-func TestRoutesInRealTime(t *testing.T) {
-	testset.Release.Only(t)
-	answers := kit.Test(t, func(testing.TB) lab.Backend { return inproc.New() }, routeLessons())
-	lessontest.CheckAnswers(t, byOrigin(t, answers))
-}
-
-func TestRoutesOnRealRedis(t *testing.T) {
-	testset.Release.Only(t)
-	testset.NeedPeers(t)
-	program, err := proc.FindServer()
-	testset.Uses(t, "redis-server", err)
-	server, err := proc.AskServer(t.Context(), program)
-	if err != nil {
-		t.Fatal(err)
+	want := map[string]int{}
+	for _, ex := range documents.Lessons() {
+		want[ex.ID] = 1
 	}
-	answers := kit.Test(t, func(t testing.TB) lab.Backend {
-		b, err := proc.Redis()
-		if err != nil {
-			t.Fatal(err)
-		}
-		return b
-	}, routeLessons())
-	lessontest.CheckAnswersOf(t, server.Version, byOrigin(t, answers))
+	if !maps.Equal(routes, want) {
+		t.Errorf("routes by lesson = %v, want %v", routes, want)
+	}
 }

@@ -17,10 +17,9 @@ import (
 	"redislab/exercises/kit"
 )
 
-// sectionMarkdown has the titles and summaries, in the format of a lesson whose steps are the sections. The
-// folder stories has the texts of the stories.
+// sectionMarkdown has the titles and summaries, in the format of a lesson whose steps are the sections.
 //
-//go:embed *.md stories
+//go:embed *.md
 var sectionMarkdown embed.FS
 
 // Document is the walkthrough of a source document.
@@ -52,6 +51,11 @@ type Step struct {
 
 // Name returns the step's name in its lesson.
 func (s Step) Name() string { return s.Lesson.Steps[s.Index].Name }
+
+// Origin returns s.
+//
+// Deprecated: A learner's progress is recorded under the step itself.
+func (s Step) Origin() Step { return s }
 
 // Documents returns the walkthroughs in order. All callers share the result, and must not change it.
 func Documents() []Document { return builtDocuments() }

@@ -28,7 +28,7 @@ const (
 	Write     Kind = "write"      // a command in the replication stream
 	Ack       Kind = "ack"        // REPLCONF ACK and GETACK
 	KeepAlive Kind = "keep-alive" // a PING or a sentinel's hello in the replication stream
-	Migrate   Kind = "migrate"    // a key that MIGRATE sends
+	Migrate   Kind = "migrate"    // a key that MIGRATE sends; a real server sends it like a client, unheard
 )
 
 // The kinds of messages on a sentinel's connections.

@@ -14,8 +14,6 @@ func (m *Model) Status() (s page.LearnerStatus) {
 	}
 	if at, ok := m.common.Walk.PositionOf(s.Step); ok {
 		d := m.common.Walk.Document
-		origin := d.At(at).Origin() // the teacher's polls count the attempts, which are recorded there
-		s.Lesson, s.Step = *origin.Lesson, origin.Index
 		s.Section, s.StepInSection = &d.Sections[at.Section], at.Step
 	}
 	s.Lang, s.WindowTooSmall = m.common.Lang, m.common.TooSmall()

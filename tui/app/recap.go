@@ -33,23 +33,7 @@ func (m *Model) openDocumentRecap(d walkthrough.Document) {
 	routes, lessons := walkthrough.Routes(), d.Lessons()
 	at := slices.IndexFunc(routes, func(other walkthrough.Document) bool { return other.ID == d.ID })
 	longest := slices.MaxFunc(lessons, func(a, b kit.Exercise) int { return len(a.Steps) - len(b.Steps) })
-	m.openRecapOf(recordedLessons(d), onwardFrom(longest, routes[at+1:]))
-}
-
-// recordedLessons returns the lessons under which a route's progress is recorded, each with the route's steps only.
-func recordedLessons(d walkthrough.Document) (lessons []kit.Exercise) {
-	for _, section := range d.Sections {
-		for _, step := range section.Steps {
-			from := step.Origin()
-			i := slices.IndexFunc(lessons, func(ex kit.Exercise) bool { return ex.ID == from.Lesson.ID })
-			if i < 0 {
-				i, lessons = len(lessons), append(lessons, *from.Lesson)
-				lessons[i].Steps = nil
-			}
-			lessons[i].Steps = append(lessons[i].Steps, from.Lesson.Steps[from.Index])
-		}
-	}
-	return lessons
+	m.openRecapOf(lessons, onwardFrom(longest, routes[at+1:]))
 }
 
 // onwardFrom offers the playground that is like a lesson, and the first of some documents or else the start screen.

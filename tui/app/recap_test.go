@@ -29,8 +29,7 @@ func (s *appDriver) passRoute(d walkthrough.Document) {
 		steps = append(steps, section.Steps...)
 	}
 	for _, step := range steps[:len(steps)-1] {
-		from := step.Origin()
-		must(s.t, s.diskStore.Pass(from.Lesson.ID, "watch", from.Name()))
+		must(s.t, s.diskStore.Pass(step.Lesson.ID, "watch", step.Name()))
 	}
 }
 

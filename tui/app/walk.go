@@ -36,7 +36,7 @@ func (m *Model) openSection(msg page.OpenSection) tea.Cmd {
 	return m.openPlace(own)
 }
 
-// openDeeper opens a lesson beside a main route. It begins at its first step, even if the route has borrowed that one.
+// openDeeper opens a lesson beside a main route, at its first step.
 func (m *Model) openDeeper(msg page.OpenDeeper) tea.Cmd {
 	ex, ok := m.findLesson(msg.LessonID)
 	if !ok {
@@ -78,7 +78,7 @@ func (m *Model) openPlace(p place) tea.Cmd {
 // openLeg opens the lesson that a document takes at a position.
 func (m *Model) openLeg(d walkthrough.Document, from walkthrough.Position) tea.Cmd {
 	first := d.At(from)
-	return m.openLessonAt(m.enterLeg(d, from), first.Index, routeRecorder{m.cfg.Store, first.Lesson})
+	return m.openLessonAt(m.enterLeg(d, from), first.Index, partialRunRecorder{m.cfg.Store, *first.Lesson})
 }
 
 // enterLeg notes that the learner is at a position, and returns its lesson.

@@ -93,24 +93,6 @@ func TestAStepHasOneNumber(t *testing.T) {
 	s.wantText("1 › 3. The replicas reconnect", "step 1/3", "Promote and re-point")
 }
 
-func TestBorrowedStepsCountForTheirLessons(t *testing.T) {
-	s := newAppDriver(t, t.TempDir())
-	if err := s.diskStore.Pass("sentinel/discovery", "do", "replica"); err != nil {
-		t.Fatal(err)
-	}
-	s.press("b 4 j j enter")
-	s.wantText("step 2/3", "2. Add a sentinel")
-	for presses := 0; !s.lessonList.Finished("sentinel/o-down") && presses < 100; presses++ {
-		s.goOn()
-	}
-	if len(s.diskStore.Attempts("sentinel/o-down")) == 0 || !s.lessonList.Finished("sentinel/o-down") {
-		t.Error("the route took both steps of sentinel/o-down, but that lesson lacks their records")
-	}
-	if s.lessonList.Finished("sentinel/links") {
-		t.Error("sentinel/links is finished after one of its steps")
-	}
-}
-
 func TestGoingDeeperLeadsBackToTheSections(t *testing.T) {
 	s := newAppDriver(t, t.TempDir())
 	s.press("b 4 j")

@@ -28,7 +28,7 @@ type routeStop struct {
 	hasKeys bool   // the learner is in a lab with their own keys
 }
 
-// routeStops begins with one stop on each route. Those without keys are in stories, whose steps the release recorded
+// routeStops begins with one stop on each route. Those without keys are in labs whose steps the release recorded
 // under the lessons that it had borrowed them from.
 var routeStops = []routeStop{
 	{"1-cluster", "4.2", "1 2.1 2.2 2.3 2.4 3.1 3.2 3.3 4.1", true},

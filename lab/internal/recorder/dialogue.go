@@ -122,6 +122,9 @@ func (d *dialogue) kindOfReply(link netfault.Class, f frame) message.Kind {
 	if d.unanswered[0].count == 0 {
 		d.unanswered = slices.Delete(d.unanswered, 0, 1)
 	}
+	if kind == message.LeaderVote && slices.Contains(f.words(), "*") { // it names no leader
+		return message.Opinion
+	}
 	return kind
 }
 

@@ -67,7 +67,7 @@ func (m *Model) lessonsOfMatchingSections() map[string]bool {
 				continue
 			}
 			for _, step := range s.Steps {
-				ids[step.Origin().Lesson.ID] = true
+				ids[step.Lesson.ID] = true
 			}
 			for _, ex := range s.Deeper {
 				ids[ex.ID] = true

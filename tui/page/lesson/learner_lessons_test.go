@@ -46,16 +46,9 @@ func finishLesson(t *testing.T, ex kit.Exercise, h habits) {
 	})
 }
 
-// guidedLessons returns the curriculum without its challenges, the lessons of the main routes, and the demo.
+// guidedLessons returns the curriculum without its challenges, and the demo.
 func guidedLessons() []kit.Exercise {
 	lessons := append(exercises.All(), play.Demo())
-	for _, d := range walkthrough.Routes() {
-		for _, ex := range d.Lessons() {
-			if !slices.ContainsFunc(lessons, func(other kit.Exercise) bool { return other.ID == ex.ID }) {
-				lessons = append(lessons, ex)
-			}
-		}
-	}
 	return slices.DeleteFunc(lessons, func(ex kit.Exercise) bool { return ex.Challenge || ex.Free })
 }
 

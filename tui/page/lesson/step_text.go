@@ -6,7 +6,6 @@ import (
 	"regexp"
 	"strings"
 
-	"redislab/exercises/documents"
 	"redislab/exercises/kit"
 	"redislab/lab/say"
 	"redislab/tui/console"
@@ -98,22 +97,14 @@ func (m *stepModel) writeText() {
 	m.log.Present(m.state().entries.heading + 1)
 }
 
-// writeIntro says what the lesson is about, before its first step. In a document, a section's summary stands before the
-// section's first step, and a borrowed lesson is introduced by its title too.
+// writeIntro says what the lesson is about, before its first step. On a main route, each section has a summary instead.
 func (m *stepModel) writeIntro() {
-	section, index, inDocument := m.common.Walk.SectionOf(m.index)
-	beginsSection, isBorrowed := inDocument && index == 0, inDocument && m.ex.Chapter != documents.ChapterID
-	if beginsSection {
-		m.log.Add(transcript.Prose{Text: section.Summary}, transcript.Gap{})
+	summary, index := m.ex.Summary, m.index
+	if section, inSection, ok := m.common.Walk.SectionOf(m.index); ok {
+		summary, index = section.Summary, inSection
 	}
-	if m.index > 0 || m.ex.Free {
-		return
-	}
-	if isBorrowed {
-		m.say(transcript.Strong, m.ex.Title)
-	}
-	if m.ex.Summary.En != "" && (isBorrowed || !beginsSection) {
-		m.log.Add(transcript.Prose{Text: m.ex.Summary}, transcript.Gap{})
+	if index == 0 && summary.En != "" && !m.ex.Free {
+		m.log.Add(transcript.Prose{Text: summary}, transcript.Gap{})
 	}
 }
 
