@@ -50,6 +50,7 @@
 //
 // The nodes of a [Cluster] know each other from the start. With [Topology.Unassembled] they don't, and you join them by hand or with
 // [Lab.CreateCluster]. [Topology.Planned] picks masters and replicas by host, as redis-cli --cluster create does. [Lab.MoveSlots] reshards,
+// [Lab.HearMessages] decodes what nodes send each other.
 // [Lab.RecordBus] records the cluster bus, and [Lab.View] shows who owns which slots and what each node believes.
 //
 // As in real Redis, a new cluster lists its replicas as "loading", so clients read only from the masters. To read from
