@@ -128,7 +128,8 @@ func (m *Model) handleView(msg viewMsg) tea.Cmd {
 	m.step.setTrouble(msg.trouble, msg.requestedAt)
 	m.events.slots.SetView(m.seen.view, m.seen.picture)
 	show := m.stage.updateReplay(first)
-	show = tea.Batch(show, m.updateMessages(), m.releaseVerdicts())
+	m.updateMessages()
+	show = tea.Batch(show, m.releaseVerdicts())
 	if m.step.phase == phasePlayground && m.program.beginsToFail() {
 		m.notice.clear() // the program's problem is more important than the notice about its cause
 	}

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	tea "github.com/charmbracelet/bubbletea"
-
 	"redislab/exercises/kit"
 	"redislab/lab/message"
 	"redislab/tui/i18n"
@@ -32,7 +30,7 @@ type allMessages struct {
 
 // updateMessages adds the messages that have come with a new view. They wait for the reply of the command that has
 // caused them, and for the picture during an election.
-func (m *Model) updateMessages() (cmd tea.Cmd) {
+func (m *Model) updateMessages() {
 	switch {
 	case m.console.Busy() || m.run.op == opLabCommand:
 	case m.step.state().messages.all != nil:
@@ -40,7 +38,7 @@ func (m *Model) updateMessages() (cmd tea.Cmd) {
 			m.step.writeAllMessages()
 		}
 	case !m.step.isPassed() && len(m.step.current().Messages) > 0:
-		cmd = m.DrainInbox() // the lines that the lab has typed come first
+		m.DrainInbox() // the lab's typed lines come first; its request for a view would lead here again at once
 		lines := m.step.heardMessages().Lines
 		ahead := slices.IndexFunc(lines, m.stage.isAheadOfPicture)
 		if ahead >= 0 {
@@ -48,7 +46,6 @@ func (m *Model) updateMessages() (cmd tea.Cmd) {
 		}
 		m.step.writeMessages(lines)
 	}
-	return cmd
 }
 
 // isAheadOfPicture reports whether a message would tell what the stage has yet to show.
