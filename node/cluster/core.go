@@ -54,6 +54,15 @@ func (c *core) emitEvent(kind string, fields ...string) { c.emit(Event{Kind: kin
 
 func (c *core) nodeTimeoutMs() int64 { return c.options.NodeTimeout.Milliseconds() }
 
+// unusedID returns an ID that no known node has. A simulated node that starts again with the same seed draws its own.
+func (c *core) unusedID() string {
+	id := c.newID()
+	for c.byID[id] != nil {
+		id = c.newID()
+	}
+	return id
+}
+
 func (c *core) newID() string {
 	var b [idLen / 2]byte
 	for i := range b {

@@ -49,7 +49,7 @@ func (ms *membership) startHandshake(ip string, port, busPort int) {
 			return
 		}
 	}
-	n := newNode(ms.newID(), bus.InHandshake|bus.SendMeet)
+	n := newNode(ms.unusedID(), bus.InHandshake|bus.SendMeet)
 	n.createdAt, n.ip, n.port, n.busPort = ms.now, ip, port, busPort
 	ms.add(n)
 }

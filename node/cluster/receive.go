@@ -147,7 +147,7 @@ func (t *linkTable) learnOwnAddress(l *link, p *bus.Packet) {
 
 // acceptMeet begins a handshake with a node that wants us in its cluster. We learn its ID from its PONG.
 func (m *Machine) acceptMeet(l *link, p *bus.Packet) {
-	n := newNode(m.newID(), bus.InHandshake)
+	n := newNode(m.unusedID(), bus.InHandshake)
 	n.createdAt = m.now
 	n.ip, n.port, n.otherPort, n.busPort = sanitizeForNodesConf(p.IP), int(p.Port), int(p.PlainPort), int(p.BusPort)
 	n.ip = cmp.Or(n.ip, l.remoteIP)
