@@ -43,9 +43,9 @@ func findTheSlotLesson() kit.Exercise {
 				Name:     "gossip",
 				Roles:    roles,
 				Needs:    healthyCluster(),
-				Look:     []kit.Cmd{cli(via, "cluster info | grep p.ng_sent")},
+				Look:     []kit.Cmd{cli(via, "cluster info | grep ping_sent")},
 				Messages: []kit.Messages{kit.See(message.Ping, message.Pong).Of(via, at).WithGossip().WithRepeats().First(2)},
-				Checks:   []kit.Check{expect.ClusterInfo(via, "cluster_state", "ok")},
+				Checks:   []kit.Check{expect.BusMessagesRise(via, "pong_received")},
 			},
 			{
 				Name:     "jitter",

@@ -121,7 +121,10 @@ func fullResyncSteps() []kit.Step {
 			Commands: []kit.Cmd{attach(node3, node1)},
 			Look:     []kit.Cmd{cli(node3, "get stray"), cli(node3, "get name")},
 			Messages: []kit.Messages{kit.See(message.PSync, message.Snapshot).Of(node3)},
-			Checks:   []kit.Check{expect.Follows(node3, node1), sharesHistory(node3, node1), expect.NoKey(node3, "stray")},
+			Checks: []kit.Check{
+				expect.Both(expect.Follows(node3, node1), sharesHistory(node3, node1)),
+				expect.NoKey(node3, "stray"),
+			},
 		},
 	}
 }
@@ -146,7 +149,10 @@ func partialResyncSteps() []kit.Step {
 			Commands:   []kit.Cmd{stop, cli(node1, "set city rome"), start},
 			Messages:   []kit.Messages{kit.See(message.PSync, message.Write).Of(node2)},
 			Look:       counters,
-			Checks:     []kit.Check{hasNewRunID(node2), offsetGrows(), servesPartialResync(), expect.InSync(node2, node1)},
+			Checks: []kit.Check{
+				expect.Both(servesPartialResync(), hasNewRunID(node2)),
+				expect.Both(offsetGrows(), expect.InSync(node2, node1)),
+			},
 		},
 		{
 			Name:     "long-break",
@@ -166,7 +172,8 @@ func partialResyncSteps() []kit.Step {
 			Messages:   []kit.Messages{kit.See(message.PSync).Of(node3, node2)},
 			Look:       []kit.Cmd{infoLines(node2, "replication", "master_replid"), infoLines(node2, "stats", "sync_")},
 			Checks: []kit.Check{
-				expect.Down(node1), expect.Role(node2, "master"), expect.Follows(node3, node2), sharesHistory(node3, node2),
+				expect.Both(expect.Role(node2, "master"), expect.Down(node1)),
+				expect.Both(sharesHistory(node3, node2), expect.Follows(node3, node2)),
 			},
 		},
 	}
