@@ -37,6 +37,7 @@ func clusterMessagesLesson() kit.Exercise {
 			waits := lab.Set(noFailover, "yes")
 			return lab.Cluster(len(fiveNodes()), 0,
 				quickNodeTimeout(),
+				lab.Set("databases", "1"), // or each start would warn about it
 				lab.Set(clusterkit.ValidityFactorDirective, "0"),
 				lab.Set("cluster-migration-barrier", "2"), // both replicas stay with their master
 			).WithNode(node4, waits).WithNode(node5, waits).Unassembled()
@@ -155,7 +156,7 @@ func failAndVoteSteps() []kit.Step {
 			Needs:    thirdShardNeeds(),
 			Commands: []kit.Cmd{kit.AtLab("kill " + node3)},
 			Look:     []kit.Cmd{kit.At(node1, "cluster count-failure-reports {id:node-3}")},
-			Messages: []kit.Messages{kit.See(message.Suspicion).Of(node1, node2).First(1), kit.See(message.Fail).First(1)},
+			Messages: []kit.Messages{kit.See(message.Suspicion).First(3).In(0), kit.See(message.Fail).First(1)},
 			Checks:   []kit.Check{expect.Considers(node4, node3, lab.HealthFail).In(expect.GossipWithin)},
 		},
 		{
@@ -164,7 +165,7 @@ func failAndVoteSteps() []kit.Step {
 			Commands: []kit.Cmd{kit.At(node4, "config set "+noFailover+" no")},
 			Messages: []kit.Messages{kit.See(message.VoteRequest, message.Vote), kit.See(message.Pong).From(node4)},
 			Checks: []kit.Check{
-				clusterkit.SlotTakenOver(lab.SlotOf("foo"), node4).In(clusterkit.ElectionTimeout),
+				clusterkit.SlotTakenOver(borderSlot+1, node4).In(clusterkit.ElectionTimeout),
 				expect.Follows(node5, node4).In(expect.GossipWithin),
 			},
 		},
