@@ -85,7 +85,7 @@ func laggingReplicaSteps() []kit.Step {
 			Needs:      needs,
 			ResumeNeed: expect.NoFaults,
 			Commands: []kit.Cmd{
-				link.command(), cli(node3, "client kill type master"), cli(node1, "set hello again"), kit.AtLab("heal"),
+				link.command(), cli(node1, "client kill type replica"), cli(node1, "set hello again"), kit.AtLab("heal"),
 			},
 			Messages: []kit.Messages{kit.See(message.PSync, message.Write).Of(node3)},
 			Checks:   []kit.Check{servesPartialResync(), expect.Get(node3, "hello", "again")},

@@ -74,11 +74,13 @@ func assemblySteps() []kit.Step {
 			Checks: []kit.Check{expectReplicaForEach()},
 		},
 		{
-			Name:     "gossip",
-			Needs:    healthyCluster(needMembers(sixNodes()...)),
-			Look:     []kit.Cmd{cli(node2, "cluster info | grep ping")},
-			Messages: []kit.Messages{kit.See(message.Ping, message.Pong).Of(node2).WithRepeats().WithGossip().First(2)},
-			Checks:   []kit.Check{expect.ClusterInfo(node2, "cluster_known_nodes", "6")},
+			Name:  "gossip",
+			Needs: healthyCluster(needMembers(sixNodes()...)),
+			Look:  []kit.Cmd{cli(node2, "cluster info | grep ping")},
+			Messages: []kit.Messages{
+				kit.See(message.Ping, message.Pong).Of(node2, node3).WithRepeats().WithGossip().First(2).In(expect.GossipWithin),
+			},
+			Checks: []kit.Check{expect.ClusterInfo(node2, "cluster_known_nodes", "6")},
 		},
 	}
 }
