@@ -3,6 +3,7 @@ package documents
 import (
 	"context"
 	"slices"
+	"strconv"
 
 	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
@@ -117,14 +118,19 @@ func laggingReplicaSteps() []kit.Step {
 func expectOffsetBehind(replica, other string) kit.Check {
 	return expect.That(replica+" has a lower offset than "+other, replica+" 的偏移量落后于 "+other,
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			ahead, err := expect.Number(ctx, r, other, "replication", "master_repl_offset")
+			_, ahead, err := replkit.ReplIDAndOffset(ctx, r, other)
 			if err != nil {
 				return "", err
 			}
-			behind, err := expect.Number(ctx, r, replica, "replication", "slave_repl_offset")
+			info, err := expect.Section(ctx, r, replica, "replication")
 			if err != nil {
 				return "", err
 			}
+			behind, err := strconv.ParseInt(info["slave_repl_offset"], 10, 64)
+			if err != nil {
+				return "", r.Errorf("%s is not a replica", "%s 不是从节点", replica)
+			}
+			r.Cite(ctx, "slave_repl_offset:"+info["slave_repl_offset"], r.Say("%s is at %d", "%s 为 %d", other, ahead))
 			seen := r.Say("%s is at %d, %s at %d", "%s 为 %d，%s 为 %d", other, ahead, replica, behind)
 			return seen, expect.ErrorIf(r, behind >= ahead, "it has missed nothing", "它没有漏掉任何写入")
 		})

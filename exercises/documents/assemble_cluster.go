@@ -103,7 +103,7 @@ func sampleSlotSteps() []kit.Step {
 			Needs:    needs(needSampleSlotOn(node2), needSampleKeyMoved),
 			Answer:   expect.Answer("no", expect.If(expectImportedValue("new"), "yes")),
 			Commands: []kit.Cmd{cli(node2, write), clusterCLI(node2, write)},
-			Checks:   []kit.Check{expect.Refused(node2, "ASK"), expectImportedValue("new")},
+			Checks:   []kit.Check{expect.Both(expectImportedValue("new"), expect.Refused(node2, "ASK"))},
 		},
 		{
 			Name:  "moved",

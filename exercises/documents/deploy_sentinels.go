@@ -52,7 +52,7 @@ func deploySteps() []kit.Step {
 			Roles:    []kit.Role{master, replica, victim},
 			Needs:    watching(needSurvivor, needPromotableReplica(master)),
 			Commands: []kit.Cmd{kit.AtLab("kill " + victim.String())},
-			Messages: []kit.Messages{kit.See(message.LeaderVote).First(4), kit.See(message.Promote).First(1)},
+			Messages: []kit.Messages{kit.See(message.Promote).First(1)},
 			Checks:   []kit.Check{expect.Down(victim.String()), expectSentinelsNameSuccessor(victim)},
 		},
 		{

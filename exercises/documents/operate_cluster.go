@@ -28,7 +28,7 @@ func operateLesson() kit.Exercise {
 
 // rackSteps cut node-3 and its replica off from the others.
 func rackSteps() []kit.Step {
-	link := plannedCut{[]string{node1}, []string{node3}, lab.BusLink}
+	link := plannedCut{[]string{node1}, []string{node3}, lab.AnyClass}
 	rack := plannedCut{[]string{node3, node4}, []string{node1, node2, node5, node6, node7}, lab.AnyClass}
 	needs := func(cut plannedCut, more ...kit.Need) []kit.Need {
 		return append([]kit.Need{
@@ -71,7 +71,7 @@ func rackSteps() []kit.Step {
 			Commands: []kit.Cmd{kit.AtLab("heal")},
 			Messages: []kit.Messages{kit.See(message.Vote)},
 			Checks: []kit.Check{
-				expect.Role(node4, "master").In(clusterkit.ElectionTimeout), expect.ClusterInfo(node1, "cluster_state", "ok"),
+				expect.Role(node4, "master").In(clusterkit.ElectionTimeout), expect.ClusterInfo(node4, "cluster_state", "ok"),
 			},
 		},
 	}
@@ -87,7 +87,7 @@ func rankSteps() []kit.Step {
 			Name:     "behind",
 			Needs:    []kit.Need{link.needNoOtherFault, others, expect.Running(node1), shard},
 			Do:       restartAsReplica(node3),
-			Commands: []kit.Cmd{link.command(), clusterCLI(node1, "set hello redis")},
+			Commands: []kit.Cmd{link.command(), cli(node7, "client kill type master"), cli(node1, "set hello redis")},
 			Messages: []kit.Messages{kit.See(message.Write).Of(node5)},
 			Checks:   []kit.Check{clusterkit.Stored("hello"), expectOffsetBehind(node7, node5)},
 		},
@@ -96,7 +96,7 @@ func rankSteps() []kit.Step {
 			Needs: []kit.Need{
 				link.needNoOtherFault, others, expect.Running(node3), ifRunning(node1, shard), ifRunning(node1, link.needMade),
 			},
-			Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
+			Commands: []kit.Cmd{kit.AtLab("kill " + node1), kit.AtLab("heal")},
 			Messages: []kit.Messages{kit.See(message.VoteRequest, message.Vote)},
 			Checks: []kit.Check{
 				expect.OneIsMaster(node5, node7).In(clusterkit.ElectionTimeout),
@@ -109,13 +109,12 @@ func rankSteps() []kit.Step {
 func upkeepSteps() []kit.Step {
 	const tagSlot = "6093" // of "hot"
 	owner := clusterkit.OwnerRole("hot-master", node2, lab.SlotOf("hot"))
-	heal := func(_ context.Context, r *kit.Run) error { return r.Lab.Heal() }
 	return []kit.Step{
 		{
 			Name:  "skew",
 			Roles: []kit.Role{owner},
-			Needs: []kit.Need{expect.Running(node2, node3, node4, node5, node6, node7)},
-			Do:    expect.Sequence(heal, restartAsReplica(node1)),
+			Needs: []kit.Need{expect.NoFaults, expect.Running(node2, node3, node4, node5, node6, node7)},
+			Do:    restartAsReplica(node1),
 			Commands: []kit.Cmd{
 				cli(owner.String(), "mset a 1 b 2 c 3"),
 				cli(owner.String(), "mset {hot}a 1 {hot}b 2 {hot}c 3"),

@@ -19,10 +19,10 @@ type plannedCut struct {
 
 func (c plannedCut) command() kit.Cmd {
 	sides := strings.Join(c.side, ",") + " " + strings.Join(c.otherSide, ",")
-	if c.class == lab.AnyClass {
+	if len(c.side)+len(c.otherSide) > 2 {
 		return kit.AtLab("partition " + sides)
 	}
-	return kit.AtLab("cut " + sides + " " + string(c.class))
+	return kit.AtLab(strings.TrimSpace("cut " + sides + " " + string(c.class)))
 }
 
 func (c plannedCut) includes(f lab.Fault) bool {
