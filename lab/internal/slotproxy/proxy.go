@@ -9,9 +9,7 @@ import (
 	"bufio"
 	"context"
 	"errors"
-	"fmt"
 	"net"
-	"slices"
 	"strings"
 	"sync/atomic"
 
@@ -20,7 +18,6 @@ import (
 	"redislab/lab/clock"
 	"redislab/lab/internal/forward"
 	"redislab/lab/internal/lifetime"
-	"redislab/lab/internal/lists"
 	"redislab/lab/view"
 	"redislab/node/resp"
 )
@@ -28,7 +25,8 @@ import (
 // Proxy is a running proxy.
 type Proxy struct {
 	listener net.Listener
-	cluster  *redis.ClusterClient
+	cluster  *redis.ClusterClient // keeps the slot map
+	nodeAt   func(addr string) string
 	cancel   context.CancelFunc
 	state    atomic.Pointer[view.ProxyView]
 }
@@ -37,9 +35,8 @@ type Proxy struct {
 func Start(life *lifetime.Scope, ln net.Listener, opts redis.ClusterOptions, nodeAt func(string) string) *Proxy {
 	opts.Protocol = 2
 	ctx, cancel := context.WithCancel(life.Context())
-	p := &Proxy{listener: ln, cluster: redis.NewClusterClient(&opts), cancel: cancel}
+	p := &Proxy{listener: ln, cluster: redis.NewClusterClient(&opts), nodeAt: nodeAt, cancel: cancel}
 	p.state.Store(&view.ProxyView{Addr: ln.Addr().String()})
-	p.cluster.OnNewNode(func(c *redis.Client) { c.AddHook(routeHook{p, nodeAt(c.Options().Addr)}) })
 	life.Go(func() {
 		forward.Accept(ctx, clock.Wall{}, ln, func(c net.Conn) {
 			life.Go(func() { p.serve(ctx, c) })
@@ -61,83 +58,28 @@ func (p *Proxy) View() *view.ProxyView {
 }
 
 func (p *Proxy) serve(ctx context.Context, c net.Conn) {
-	stop := context.AfterFunc(ctx, func() { _ = c.Close() })
-	defer stop()
-	defer c.Close()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	context.AfterFunc(ctx, func() { _ = c.Close() })
+	s := session{p, map[string]net.Conn{}}
 	in := bufio.NewReader(c)
 	for {
 		command, err := resp.ReadValue(in)
 		if err != nil || len(command.Items) == 0 {
 			return
 		}
-		if _, err := c.Write(p.reply(ctx, command.Strings())); err != nil {
+		if _, err := c.Write(s.reply(ctx, command.Strings())); err != nil {
 			return
 		}
 	}
 }
 
-// statefulCommands would change a connection to a node, which all clients of the proxy share.
-const statefulCommands = "asking auth client hello monitor multi psubscribe psync quit readonly replconf reset " +
-	"ssubscribe subscribe sync watch"
-
-func (p *Proxy) reply(ctx context.Context, words []string) []byte {
-	w := resp.Writer{Proto: 2}
-	name := strings.ToLower(words[0])
-	if slices.Contains(strings.Fields(statefulCommands), name) {
-		w.Error("ERR the proxy doesn't support '" + name + "'")
-		return w.Buf
+// record shows a command in the view, unless the node has refused it.
+func (p *Proxy) record(command, addr string, reply []byte) {
+	if reply[0] == '-' {
+		return
 	}
-	cmd := redis.NewCmd(ctx, lists.Map(words, func(word string) any { return word })...)
-	err := p.cluster.Process(context.WithValue(ctx, forwardedKey{}, cmd), cmd)
-	if err != nil && !errors.Is(err, redis.Nil) {
-		w.Error(err.Error())
-		return w.Buf
-	}
-	writeReply(&w, cmd.Val())
-	return w.Buf
-}
-
-// writeReply writes a value that go-redis has returned. go-redis doesn't tell a status from a string.
-func writeReply(w *resp.Writer, v any) {
-	switch v := v.(type) {
-	case nil:
-		w.Null()
-	case int64:
-		w.Int(v)
-	case []any:
-		w.Array(len(v))
-		for _, item := range v {
-			writeReply(w, item)
-		}
-	default:
-		w.BulkString(fmt.Sprint(v))
-	}
-}
-
-// forwardedKey marks a client's command in a context, since go-redis also sends commands of its own.
-type forwardedKey struct{}
-
-// routeHook records the commands that a node has run for the proxy's clients.
-type routeHook struct {
-	proxy *Proxy
-	node  string
-}
-
-func (routeHook) DialHook(next redis.DialHook) redis.DialHook { return next }
-
-func (routeHook) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.ProcessPipelineHook {
-	return next
-}
-
-func (h routeHook) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
-	return func(ctx context.Context, cmd redis.Cmder) error {
-		err := next(ctx, cmd)
-		hasRun := err == nil || errors.Is(err, redis.Nil)
-		if hasRun && ctx.Value(forwardedKey{}) == cmd {
-			state := h.proxy.View()
-			state.Command, state.Node = strings.ToUpper(cmd.Name()), h.node
-			h.proxy.state.Store(state)
-		}
-		return err
-	}
+	state := p.View()
+	state.Command, state.Node = strings.ToUpper(command), p.nodeAt(addr)
+	p.state.Store(state)
 }

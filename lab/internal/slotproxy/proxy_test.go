@@ -14,16 +14,22 @@ func TestProxyRoutesByKey(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		if _, err := l.Exec(t.Context(), "open-slot 9252 node-1"); err != nil {
+			t.Fatal(err)
+		}
 		_, port, _ := strings.Cut(addr, ":")
 		for _, c := range []struct{ command, reply, lastNode string }{
 			{"incr foo", "(integer) 1", "node-3"},
-			{"get hello", "(nil)", "node-1"},
-			{"mget foo hello", "CROSSSLOT", "node-1"},
-			{"multi", "doesn't support", "node-1"},
+			{"set hello OK", "OK", "node-1"},
+			{"get hello", `"OK"`, "node-1"},
+			{"object encoding foo", `"int"`, "node-3"},
+			{"get key:test:2", "(nil)", "node-1"}, // after ASK
+			{"mget foo hello", "(error) CROSSSLOT", "node-1"},
+			{"multi", "(error) ERR proxy: unsupported", "node-1"},
 		} {
 			reply, err := l.Exec(t.Context(), "redis-cli -p "+port+" "+c.command)
 			node := l.View(t.Context()).Proxy.Node
-			if !strings.Contains(reply, c.reply) || node != c.lastNode {
+			if !strings.HasPrefix(reply, c.reply) || node != c.lastNode {
 				t.Errorf("%s = %q, %v, last node %s; want %q, %s", c.command, reply, err, node, c.reply, c.lastNode)
 			}
 		}
