@@ -2,6 +2,7 @@ package documents
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strconv"
 
@@ -118,20 +119,25 @@ func laggingReplicaSteps() []kit.Step {
 func expectOffsetBehind(replica, other string) kit.Check {
 	return expect.That(replica+" has a lower offset than "+other, replica+" 的偏移量落后于 "+other,
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			_, ahead, err := replkit.ReplIDAndOffset(ctx, r, other)
+			ahead, err := uncitedOffset(ctx, r, other)
 			if err != nil {
 				return "", err
 			}
-			info, err := expect.Section(ctx, r, replica, "replication")
+			behind, err := uncitedOffset(ctx, r, replica)
 			if err != nil {
 				return "", err
 			}
-			behind, err := strconv.ParseInt(info["slave_repl_offset"], 10, 64)
-			if err != nil {
-				return "", r.Errorf("%s is not a replica", "%s 不是从节点", replica)
-			}
-			r.Cite(ctx, "slave_repl_offset:"+info["slave_repl_offset"], r.Say("%s is at %d", "%s 为 %d", other, ahead))
+			r.Cite(ctx, fmt.Sprint("master_repl_offset:", behind), r.Say("%s is at %d", "%s 为 %d", other, ahead))
 			seen := r.Say("%s is at %d, %s at %d", "%s 为 %d，%s 为 %d", other, ahead, replica, behind)
 			return seen, expect.ErrorIf(r, behind >= ahead, "it has missed nothing", "它没有漏掉任何写入")
 		})
+}
+
+// uncitedOffset leaves the citation to its caller, so that one line of proof can show two offsets.
+func uncitedOffset(ctx context.Context, r *kit.Run, node string) (int64, error) {
+	info, err := expect.Section(ctx, r, node, "replication")
+	if err != nil {
+		return 0, err
+	}
+	return strconv.ParseInt(info["master_repl_offset"], 10, 64)
 }

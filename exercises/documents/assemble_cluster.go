@@ -95,7 +95,6 @@ func sampleSlotSteps() []kit.Step {
 			Name:     "migrate",
 			Needs:    needs(needSampleSlotOn(node2)),
 			Commands: moveSampleKey(),
-			Messages: []kit.Messages{kit.See(message.Migrate)},
 			Checks:   []kit.Check{expectSampleKeyOnTarget()},
 		},
 		{
@@ -103,7 +102,10 @@ func sampleSlotSteps() []kit.Step {
 			Needs:    needs(needSampleSlotOn(node2), needSampleKeyMoved),
 			Answer:   expect.Answer("no", expect.If(expectImportedValue("new"), "yes")),
 			Commands: []kit.Cmd{cli(node2, write), clusterCLI(node2, write)},
-			Checks:   []kit.Check{expect.Both(expectImportedValue("new"), expect.Refused(node2, "ASK"))},
+			Checks: []kit.Check{
+				expect.Both(expectImportedValue("new"), expect.Refused(node2, "ASK")).
+					Named("node-2 has replied ASK, and node-3 has taken the write", "node-2 回复了 ASK，node-3 接受了写入"),
+			},
 		},
 		{
 			Name:  "moved",
