@@ -138,7 +138,7 @@ func redirectedReadSteps() []kit.Step {
 		Roles:    []kit.Role{master, other},
 		Needs:    healthyCluster(clusterkit.HasKey(myKey1, "v1")),
 		Commands: []kit.Cmd{cli(other.String(), "get "+myKey1), clusterCLI(other.String(), "get "+myKey1)},
-		Checks:   []kit.Check{expect.RefusedByAny("MOVED"), expect.CalledOnAny("get")},
+		Checks:   []kit.Check{expect.RefusedByAny("MOVED"), expect.Called(master.String(), "get", 1)},
 	}}
 }
 
@@ -166,7 +166,7 @@ func suspectAndElectSteps() []kit.Step {
 			Roles:    []kit.Role{replica, observer},
 			Needs:    clusterkit.Needs(clusterkit.HealthyExcept(replica)),
 			Commands: []kit.Cmd{kit.AtLab("kill " + replica.String())},
-			Messages: []kit.Messages{kit.See(message.Suspicion).First(2), kit.See(message.Fail).First(1)},
+			Messages: suspicionsAndFail(),
 			Checks:   []kit.Check{expect.OfRole(replica, hasFailed).In(clusterkit.ElectionTimeout)},
 		},
 		{

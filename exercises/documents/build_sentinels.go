@@ -83,7 +83,7 @@ func sentinelFailoverSteps(master kit.Role) []kit.Step {
 			Name:     "kill",
 			Roles:    []kit.Role{master, victim},
 			Needs:    needs,
-			Do:       shortenFailovers,
+			Do:       expect.Sequence(shortenFailovers, shortenDownAfter),
 			Commands: []kit.Cmd{kit.AtLab("kill " + id)},
 			Look:     []kit.Cmd{cli(sentinel1, "sentinel master mymaster")},
 			Messages: []kit.Messages{kit.See(message.Promote).First(1), kit.See(message.Repoint).First(1)},

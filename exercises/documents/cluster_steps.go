@@ -2,12 +2,14 @@ package documents
 
 import (
 	"context"
+	"time"
 
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/message"
 )
 
 func sixNodes() []string { return []string{node1, node2, node3, node4, node5, node6} }
@@ -38,8 +40,14 @@ func createStep() kit.Step {
 		Name:     "create",
 		Needs:    append(started, clusterkit.Needs(needCreatable)...),
 		Commands: []kit.Cmd{createCommand()},
+		Messages: []kit.Messages{kit.See(message.Meet).First(2)},
 		Checks:   []kit.Check{expectThreeMasters(), expectReplicaForEach(), expect.EachNode(isUp)},
 	}
+}
+
+// suspicionsAndFail doesn't wait long for all four suspicions, since one may be enough for FAIL.
+func suspicionsAndFail() []kit.Messages {
+	return []kit.Messages{kit.See(message.Suspicion).First(4).In(time.Second), kit.See(message.Fail).First(1)}
 }
 
 func expectThreeMasters() kit.Check {

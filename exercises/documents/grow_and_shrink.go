@@ -35,17 +35,15 @@ func resizeLesson() kit.Exercise {
 
 func setUpSteps() []kit.Step {
 	asCreated := healthyCluster(needMembers(sixNodes()...), needThreeMasters)
-	create := createStep()
-	create.Messages = []kit.Messages{kit.See(message.Meet).First(2)}
 	return []kit.Step{
 		startSixNodesStep(),
-		create,
+		createStep(),
 		{
 			Name:   "plan",
 			Needs:  asCreated,
 			Answer: expect.AnswerWhen("equal", "one-more", areSlotsEven),
 			Look:   []kit.Cmd{cli(node1, "cluster nodes | grep master")},
-			Checks: []kit.Check{expectThreeMasters()},
+			Checks: []kit.Check{expectThreeMasters(), expectMiddleRangeOwned()},
 		},
 		{
 			Name:   "check",
@@ -209,7 +207,7 @@ func failoverSteps() []kit.Step {
 			Do:       awaitReplicasInSync,
 			Commands: []kit.Cmd{kit.AtLab("kill " + dead)},
 			Look:     []kit.Cmd{cli(observer.String(), "cluster nodes | grep master")},
-			Messages: []kit.Messages{kit.See(message.Suspicion).First(2), kit.See(message.Fail).First(1)},
+			Messages: suspicionsAndFail(),
 			Checks:   []kit.Check{expect.OfRole(victim, hasFailed).In(clusterkit.ElectionTimeout)},
 		},
 		{

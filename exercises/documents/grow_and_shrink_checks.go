@@ -25,6 +25,15 @@ func expectKnownToAll(node kit.Role) kit.Check {
 		})
 }
 
+// expectMiddleRangeOwned cites the master to which redis-cli gives the odd slot.
+func expectMiddleRangeOwned() kit.Check {
+	return clusterkit.Expect("one of them has the middle range", "其中一个持有中间的一段",
+		func(r *kit.Run, l clusterkit.Layout) ([]string, error) {
+			owner := l.Owner(lab.SlotCount / 2)
+			return []string{owner}, expect.ErrorIf(r, owner == "", "it has no master", "这一段没有主节点")
+		})
+}
+
 func expectSomeSlots(node kit.Role) kit.Check {
 	return clusterkit.Expect(node.String()+" has slots", node.String()+" 持有槽",
 		func(r *kit.Run, l clusterkit.Layout) ([]string, error) {

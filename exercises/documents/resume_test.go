@@ -204,7 +204,9 @@ func TestFailoverEndsAfterResuming(t *testing.T) {
 					time.Sleep(time.Second)
 				}
 				l.pass()
-				if l.Next() && l.takeStep() != "replica" {
+				l.Next()
+				answer := l.takeStep()
+				if l.Step().Answer != nil && answer != "replica" {
 					t.Error("the old master has not become a replica")
 				}
 			}

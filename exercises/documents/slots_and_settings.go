@@ -66,9 +66,9 @@ func clusterSettingSteps(master kit.Role) []kit.Step {
 		{
 			Name:   "settings",
 			Roles:  []kit.Role{master},
-			Needs:  append(healthyCluster(), needSetting(factor, "10"), needSetting(barrier, "1")),
+			Needs:  append(healthyCluster(), needSetting(barrier, "1")),
 			Look:   []kit.Cmd{kit.At(id, "config get "+factor), kit.At(id, "config get "+barrier)},
-			Checks: []kit.Check{expect.Config(id, factor, "10"), expect.Config(id, barrier, "1")},
+			Checks: []kit.Check{expect.Config(id, barrier, "1")},
 		},
 		{
 			Name:     "shard",
@@ -82,8 +82,8 @@ func clusterSettingSteps(master kit.Role) []kit.Step {
 			Name:  "coverage",
 			Roles: roles,
 			Needs: clusterkit.Needs(shard.needOthers, shard.needDead),
-			Commands: []kit.Cmd{
-				kit.At(id, "config set "+coverage+" no"), kit.AtLab("wait 1s"), kit.At(id, "set hello again"),
+			Commands: []kit.Cmd{ // a master that has just been restored refuses writes for 2 s
+				kit.At(id, "config set "+coverage+" no"), kit.AtLab("wait 3s"), kit.At(id, "set hello again"),
 			},
 			Checks: []kit.Check{expect.Config(id, coverage, "no"), expect.Get(id, "hello", "again")},
 		},
