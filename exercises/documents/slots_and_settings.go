@@ -28,26 +28,12 @@ func slotLimitSteps(master kit.Role) []kit.Step {
 	refusesTwoSlots := expect.Fails(id, "CROSSSLOT", "MGET", "hello", "bar")
 	return []kit.Step{
 		{
-			Name:     "slot",
-			Roles:    []kit.Role{master},
-			Needs:    healthyCluster(needMembers(sixNodes()...)),
-			Commands: []kit.Cmd{kit.At(id, "cluster keyslot hello"), kit.At(id, "set hello world")},
-			Checks:   []kit.Check{expectSlotByCRC("hello"), clusterkit.Stored("hello")},
-		},
-		{
 			Name:     "batch",
 			Roles:    []kit.Role{master},
 			Needs:    healthyCluster(),
 			Answer:   expect.Answer("works", expect.If(refusesTwoSlots, "refused")),
 			Commands: []kit.Cmd{kit.At(id, "mset hello world bar 1"), kit.At(id, "mset hello world {hello}bar 1")},
 			Checks:   []kit.Check{expect.RefusedByAny("CROSSSLOT"), clusterkit.Stored("{hello}bar")},
-		},
-		{
-			Name:   "one-database",
-			Roles:  []kit.Role{master},
-			Needs:  healthyCluster(),
-			Look:   []kit.Cmd{kit.At(id, "select 1")},
-			Checks: []kit.Check{expect.Fails(id, "ERR", "SELECT", "1")},
 		},
 	}
 }

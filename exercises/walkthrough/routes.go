@@ -41,7 +41,7 @@ func routeLabs() [][]routeLab {
 			on(documents.ClusterID, "start", "tags", "rejoin", "masters", "gossip", "redirect", "suspect"),
 		},
 		{
-			on(documents.SlotsAndSettingsID, "slot", "settings"),
+			on(documents.SlotsAndSettingsID, "batch", "settings"),
 			on(documents.ResizeID,
 				"start", "create", "plan", "check", "info", "moved", "spare", "drain", "detect", "recover", "manual"),
 		},
