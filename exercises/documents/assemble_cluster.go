@@ -93,7 +93,7 @@ func sampleSlotSteps() []kit.Step {
 	return []kit.Step{
 		{
 			Name:     "migrate",
-			Needs:    needs(needSampleSlotOn(node2)),
+			Needs:    needs(needSampleSlotOn(node2), needSampleKeyWritable),
 			Commands: moveSampleKey(),
 			Checks:   []kit.Check{expectSampleKeyOnTarget()},
 		},
@@ -182,6 +182,21 @@ func needSampleSlotOn(owners ...string) clusterkit.Rule {
 		return kit.Unmetf("slot 9252 belongs to %s, but this step needs it on node-2", "槽 9252 属于 %s，但这一步需要它在 node-2 上",
 			owner).RepairedBy(kit.AtLab("open-slot 9252 node-2"), kit.AtLab("fix-slots")).Lasting(clusterkit.CommandTime)
 	}
+}
+
+// needSampleKeyWritable needs the key to exist before its slot migrates, since node-2 then takes no new keys for it.
+func needSampleKeyWritable(ctx context.Context, r *kit.Run, l clusterkit.Layout) error {
+	if !l.HasOpen(node2, sampleSlot) {
+		return nil
+	}
+	for _, id := range []string{node2, node3} {
+		count, err := expect.Ask(ctx, r, id, "CLUSTER", "COUNTKEYSINSLOT", fmt.Sprint(sampleSlot))
+		if err != nil || count != "0" {
+			return err
+		}
+	}
+	return kit.Unmetf("slot 9252 is migrating, but has no key to move", "槽 9252 正在迁移，却没有可迁移的键").
+		RepairedBy(cli(node2, "cluster setslot 9252 stable"))
 }
 
 // needSampleKeyMoved needs the slot to be half moved, unless its move has ended.

@@ -23,7 +23,8 @@ func replicasLesson() kit.Exercise {
 
 // masterAndReplicas returns the needs of a step in which node-1 is the master.
 func masterAndReplicas(more ...kit.Need) []kit.Need {
-	return append([]kit.Need{expect.NoFaults, needOneMaster(node1, 0)}, more...)
+	linked := []kit.Need{ifRunning(node2, copiesNode1(node2)), ifRunning(node3, copiesNode1(node3))}
+	return slices.Concat([]kit.Need{expect.NoFaults, needOneMaster(node1, 0)}, more, linked)
 }
 
 func replicationSteps() []kit.Step {

@@ -1,6 +1,7 @@
 package kit
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -213,7 +214,7 @@ func (r *Runner) Answer(ctx context.Context) (*Outcome, error) {
 		key, err = step.Answer(ctx, run)
 		return err
 	})
-	if err != nil {
+	if err := cmp.Or(err, ctx.Err()); err != nil { // an answer may take a cancelled call for a "no"
 		return nil, r.failStep(": answer", err)
 	}
 	q := step.Question

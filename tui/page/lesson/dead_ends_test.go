@@ -1,6 +1,7 @@
 package lesson_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -96,5 +97,29 @@ func TestContinueKeepsAnUnsavedReplicaOf(t *testing.T) {
 		if !w.facts().isAttached("node-3") {
 			w.failf("node-3 has lost its master")
 		}
+	})
+}
+
+func TestALineIsNotAppendedAgainAfterABreak(t *testing.T) {
+	atStep(t, documents.SentinelsID, "start", savesMemory, func(w *wanderer) {
+		w.typeLines(w.m.OpenLines()[0])
+		w.leaveAndContinue()
+	})
+}
+
+func TestARetryOffersAllLinesInOrder(t *testing.T) {
+	testset.All.Only(t)
+	atStep(t, documents.PSyncID, "long-break", savesMemory, func(w *wanderer) {
+		w.typeLines(slices.Insert(w.m.OpenLines(), 1, kit.AtLab("restart node-2"))...)
+		w.followUntil(lesson.OffersRetry)
+		w.typeLines(kit.AtLab("stop node-2"))
+	})
+}
+
+func TestASlotThatMigratesTooEarlyIsRepaired(t *testing.T) {
+	testset.All.Only(t)
+	atStep(t, documents.AssembleID, "migrate", savesMemory, func(w *wanderer) {
+		w.typeLines(kit.At("node-2", "cluster setslot 9252 migrating {id:node-3}"))
+		w.wantSoon(lesson.OffersRepair, "no key to move")
 	})
 }

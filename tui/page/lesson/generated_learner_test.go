@@ -27,6 +27,29 @@ func TestGeneratedLearner(t *testing.T) {
 	}
 }
 
+// In each run, the learner leaves every step after the same number of lines.
+func TestABreakAfterEachLine(t *testing.T) {
+	testset.Release.Only(t)
+	for _, ex := range documents.Lessons() {
+		maxLines := 0
+		for _, step := range ex.Steps {
+			maxLines = max(maxLines, len(step.Commands))
+		}
+		for i := range 2 * maxLines {
+			count, seed := 1+i/2, uint64(1+i)
+			t.Run(fmt.Sprint(path.Base(ex.ID), "-", seed), func(t *testing.T) {
+				wander(t, ex, seed, func(w *wanderer) {
+					w.takeSteps("", func() {
+						if count <= len(w.session.Commands()) {
+							w.takeBreakAfter(count)
+						}
+					})
+				})
+			})
+		}
+	}
+}
+
 // Real redis-cli assigns the replicas at random. The learner types the document's own lines, which name node-5.
 func TestEachAssignmentOfReplicas(t *testing.T) {
 	testset.All.Only(t)

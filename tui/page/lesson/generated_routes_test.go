@@ -59,9 +59,11 @@ func (w *wanderer) takeRoute(route func() []kit.Cmd) {
 }
 
 // takeBreak leaves after any of the step's lines, and continues.
-func (w *wanderer) takeBreak() {
+func (w *wanderer) takeBreak() { w.takeBreakAfter(w.rand.IntN(len(w.session.Commands()) + 1)) }
+
+func (w *wanderer) takeBreakAfter(count int) {
 	w.followUntil(lesson.OffersLines)
-	for range w.rand.IntN(len(w.m.OpenLines()) + 1) {
+	for range count {
 		open := w.m.OpenLines()
 		w.typeLines(open[:min(1, len(open))]...)
 	}

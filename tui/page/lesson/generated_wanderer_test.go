@@ -254,7 +254,11 @@ func (w *wanderer) follow(offer lesson.Offer) {
 func (w *wanderer) takeSteps(until string, begin func()) {
 	for w.session.Step().Name != until {
 		w.t.Log("step", w.session.Step().Name)
+		at := w.session.At()
 		begin()
+		if w.session.At() > at { // it has passed just before a break
+			continue
+		}
 		w.followUntil(lesson.OffersNext)
 		if w.session.At() == len(w.ex.Steps)-1 {
 			return

@@ -43,6 +43,10 @@ func (m *stepModel) noteSent(sent kit.Cmd) {
 	m.noteCommand(sent)
 	offer.sentCount++
 	offer.calls.last = noCount
+	isStuck := m.phase == phaseFailed && len(offer.lines) > 1 && len(offer.lines.open()) == 0
+	if isStuck && len(m.current().Needs) > 0 && isSent(offer.lines[0].Cmd) { // the learner takes the lines again
+		offer.lines.reopenFrom(0)
+	}
 	open := m.dueLines().open()
 	i := slices.IndexFunc(open.commands(), isSent)
 	switch {

@@ -143,6 +143,7 @@ func (m *stepModel) advance() tea.Cmd {
 	}
 	lines := m.dueLines()
 	if l := m.run.lab(); l != nil {
+		m.skipAppendedLines()
 		lines.followNodes(l)
 		lines.noteEffects(l)
 		m.reopenUndoneLines()
