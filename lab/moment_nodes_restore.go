@@ -173,7 +173,7 @@ const busTick = 100 * time.Millisecond
 // passBusTick lets the nodes of a cluster dial those that have started after them. redis-cli --cluster skips a node
 // without a link.
 func (s savedNodes) passBusTick(ctx context.Context, l *Lab) error {
-	if !s.hasImages() || !l.Topology().isCluster() {
+	if !l.Topology().isCluster() {
 		return nil
 	}
 	if clock, ok := l.ControlClock(); ok {

@@ -94,7 +94,7 @@ func laggingReplicaSteps() []kit.Step {
 		},
 		{
 			Name:  "lag",
-			Needs: needs,
+			Needs: slices.Concat(needs, []kit.Need{needComparableOffsets}),
 			Commands: []kit.Cmd{
 				link.command(), cli(node1, "set hello newest"), cli(node3, "get hello"),
 			},
@@ -113,6 +113,16 @@ func laggingReplicaSteps() []kit.Step {
 			Checks: []kit.Check{expect.Refused(node1, "NOREPLICAS")},
 		},
 	}
+}
+
+// needComparableOffsets needs node-3 to have the history of node-1, which may have restarted behind the cut.
+func needComparableOffsets(ctx context.Context, r *kit.Run) error {
+	if len(r.Lab.Faults()) == 0 {
+		return nil
+	}
+	unmet := kit.Unmetf("node-3 and node-1 have different replication IDs now, so they must sync first",
+		"node-3 和 node-1 的复制 ID 已经不同，需要先同步").RepairedBy(kit.AtLab("heal"))
+	return expect.Needed(sharesHistory(node3, node1), unmet)(ctx, r)
 }
 
 // expectOffsetBehind expects a replica to lack a part of the stream that another node has.

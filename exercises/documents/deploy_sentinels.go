@@ -56,9 +56,12 @@ func deploySteps() []kit.Step {
 			Checks:   []kit.Check{expect.Down(victim.String()), expectSentinelsNameSuccessor(victim)},
 		},
 		{
-			Name:   "majority",
-			Roles:  []kit.Role{master},
-			Needs:  []kit.Need{expect.NoFaults, expect.Running(sentinel1, sentinel2), needMonitoring(master)},
+			Name:  "majority",
+			Roles: []kit.Role{master},
+			Needs: []kit.Need{
+				expect.NoFaults, expect.Running(sentinel1, sentinel2), needMonitoring(master),
+				needKillableTogether(sentinel3, sentinel4),
+			},
 			Answer: expect.Answer("yes", expect.If(noMajority, "no")),
 			Commands: []kit.Cmd{
 				kit.AtLab("kill sentinel-3 sentinel-4"), kit.AtLab("wait 5s"), cli(sentinel1, "sentinel ckquorum mymaster"),

@@ -80,3 +80,14 @@ func needStillDead(node string) kit.Need {
 			RepairedBy(kit.AtLab("kill " + node))
 	})
 }
+
+// needKillableTogether is for a line that kills two nodes. That line fails if the first is down already.
+func needKillableTogether(first, second string) kit.Need {
+	return func(_ context.Context, r *kit.Run) error {
+		if isRunning(r, first) || !isRunning(r, second) {
+			return nil
+		}
+		return kit.Unmetf("%s is down, but %s still runs", "%s 已宕机，但 %s 还在运行", first, second).
+			RepairedBy(kit.AtLab("kill " + second)).Lasting(clusterkit.CommandTime)
+	}
+}

@@ -102,7 +102,7 @@ func (s lostShard) needOthers(ctx context.Context, r *kit.Run, l clusterkit.Layo
 	if l.Runs(s.master.In(r)) && l.Runs(s.replica.In(r)) {
 		return clusterkit.HealthyExcept(s.master)(ctx, r, l)
 	}
-	return nil
+	return needKillableTogether(s.replica.In(r), s.master.In(r))(ctx, r)
 }
 
 func (s lostShard) needDead(_ context.Context, r *kit.Run, l clusterkit.Layout) error {

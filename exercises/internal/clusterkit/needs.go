@@ -61,7 +61,7 @@ func HealthyExcept(victim kit.Role) Rule {
 		case l.Slots(id) > 0:
 			return All(membersRun(id), canBeReplaced(id))(ctx, r, l)
 		}
-		return All(membersRun(id), serves)(ctx, r, l)
+		return All(membersRun(id), noStrays, serves)(ctx, r, l)
 	}
 }
 

@@ -12,9 +12,11 @@ import (
 // fallen, it was reset, so the check compares with zero. Other numbers, such as the number of
 // replicas, can simply fall.
 func increasedBy(name kit.Text, field string, by int64, counter bool, read func(context.Context, *kit.Run) (int64, error)) kit.Check {
-	c := compareWith(kit.Key[int64]("base:"+name.En), name, read, func(r *kit.Run, from, now int64) (string, error) {
+	base := kit.Key[int64]("base:" + name.En)
+	c := compareWith(base, name, read, func(r *kit.Run, from, now int64) (string, error) {
 		if counter && now < from {
 			from = 0
+			base.Set(r, 0) // it may come back to its old value
 		}
 		seen := r.Say("%s went from %d to %d", "%s 从 %d 变为 %d", field, from, now)
 		if now == from {

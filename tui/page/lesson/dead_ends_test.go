@@ -123,3 +123,24 @@ func TestASlotThatMigratesTooEarlyIsRepaired(t *testing.T) {
 		w.wantSoon(lesson.OffersRepair, "no key to move")
 	})
 }
+
+func TestAMasterThatRestartsBehindACutIsRepaired(t *testing.T) {
+	testset.All.Only(t)
+	atStep(t, documents.ArrangeID, "lag", savesMemory, func(w *wanderer) {
+		w.typeLines(lines("cut node-1 node-3 replication", "kill node-1")...)
+	})
+}
+
+func TestAKillOfTwoNodesGoesOnWithOneDown(t *testing.T) {
+	testset.All.Only(t)
+	for _, c := range []struct{ id, step, node string }{
+		{documents.SlotsAndSettingsID, "shard", "{val:lost-replica}"},
+		{documents.DeployID, "majority", "sentinel-3"},
+		{documents.OperateID, "two-masters", "{val:first-victim}"},
+	} {
+		atStep(t, c.id, c.step, savesMemory, func(w *wanderer) {
+			w.mayGoBack = true
+			w.typeLines(kit.AtLab("kill " + c.node))
+		})
+	}
+}

@@ -67,7 +67,8 @@ func (w *wanderer) takeBreakAfter(count int) {
 		open := w.m.OpenLines()
 		w.typeLines(open[:min(1, len(open))]...)
 	}
-	if w.m.Passed() != nil { // the learner continues with the next step
+	w.watch(pick(w.rand, 0, time.Duration(w.rand.IntN(8000))*time.Millisecond)) // perhaps into a failover
+	if w.m.Passed() != nil {                                                    // the learner continues with the next step
 		w.before = w.facts()
 	}
 	w.leaveAndContinue()
@@ -190,7 +191,14 @@ func (w *wanderer) makeMistake() {
 }
 
 func (w *wanderer) causeAccident() {
-	pick(w.rand, w.killAnyNode, w.killAnyNode, w.flushMasters, w.changePassword, w.changePassword, w.restartNodes)()
+	pick(w.rand, w.killAnyNode, w.killAnyNode, w.flushMasters, w.changePassword, w.changePassword, w.restartNodes,
+		w.disturbNetwork)()
+}
+
+// disturbNetwork freezes or isolates a node, or heals what the lesson has cut.
+func (w *wanderer) disturbNetwork() {
+	id := pick(w.rand, w.session.Lab().Nodes()...).ID()
+	w.typeLines(lines(pick(w.rand, "pause "+id, "isolate "+id, "heal"), pick(w.rand, "wait 1s", "wait 40s"))...)
 }
 
 // killAnyNode kills a node, perhaps for long enough to be replaced.

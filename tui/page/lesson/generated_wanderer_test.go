@@ -189,7 +189,11 @@ func (w *wanderer) typeLines(cmds ...kit.Cmd) {
 		w.t.Log("  types", w.session.Lab().Shell().WithPlaceholders(line))
 		w.press(line, "enter")
 		w.watch(time.Second)
-		for began := time.Now(); w.m.IsSending() && time.Since(began) < maxSilence; {
+		for began := time.Now(); w.m.IsSending() && time.Since(began) < time.Minute; {
+			w.watch(time.Second)
+		}
+		if w.m.IsSending() { // a frozen node never replies, and the prompt says how to stop waiting
+			w.start(w.m.Interrupt())
 			w.watch(time.Second)
 		}
 	}
