@@ -86,7 +86,7 @@ func (s Stage) areRivals(a, b view.NodeView) bool {
 		return false
 	}
 	if a.Cluster == nil {
-		return s.services.byNode[a.ID] == s.services.byNode[b.ID]
+		return s.MayMissCuts || s.services.byNode[a.ID] == s.services.byNode[b.ID]
 	}
 	bothServe := a.Cluster.OK && b.Cluster != nil && b.Cluster.OK // a node that answers CLUSTERDOWN takes no writes
 	return bothServe && slotsOverlap(claimedSlots(a), claimedSlots(b))

@@ -55,5 +55,10 @@ func TestSplitBrainNeedsMastersThatCompete(t *testing.T) {
 		if strings.Contains(picture, "SPLIT BRAIN") != c.want {
 			t.Errorf("%s: want split brain = %t in\n%s", name, c.want, picture)
 		}
+		s.MayMissCuts = true
+		picture = drawToString(s, topo.Scene{View: c.views[len(c.views)-1]}, 100, 30)
+		if !strings.Contains(picture, "SPLIT BRAIN") {
+			t.Errorf("%s: want a split brain where cuts can't be seen, in\n%s", name, picture)
+		}
 	}
 }

@@ -9,6 +9,10 @@ import (
 
 // Stage remembers what no single view shows: which nodes belong together, and what moves. The zero value is ready to use.
 type Stage struct {
+	// MayMissCuts is for views of other people's networks. There, a replica that was promoted behind a partition looks
+	// like one that was detached, so any two masters of a shard count as a split brain.
+	MayMissCuts bool
+
 	traffic  traffic
 	services services
 	// shardByNode numbers the groups of nodes that hold the same data. A node keeps its number when its master dies or it becomes one, so the

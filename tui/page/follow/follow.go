@@ -102,7 +102,7 @@ func (m *Model) Show(s *watch.Snapshot) {
 	for _, g := range s.Groups {
 		// A pool has no shards to remember: two nodes that meet again there are no rivals.
 		if stages[g.ID] = m.stages[g.ID]; stages[g.ID] == nil || g.Kind == watch.Singles {
-			stages[g.ID] = new(topo.Stage)
+			stages[g.ID] = &topo.Stage{MayMissCuts: true}
 		}
 		stages[g.ID].AddView(g.View)
 	}
