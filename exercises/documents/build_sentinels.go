@@ -19,7 +19,7 @@ const failoverWithin = 3 * time.Minute
 
 // sentinelsLesson: the learner configures three sentinels, and they replace a dead master.
 func sentinelsLesson() kit.Exercise {
-	master := kit.Role{Name: "master", Default: node1, Candidates: leadingNodes, Follows: true}
+	master := watchedMasterRole()
 	return kit.Exercise{
 		ID: SentinelsID, Chapter: ChapterID,
 		Topology:  sentinelsWithDefaults,
@@ -61,23 +61,10 @@ func monitoringSteps(master kit.Role) []kit.Step {
 }
 
 func sentinelFailoverSteps(master kit.Role) []kit.Step {
-	victim := kit.Role{Name: "victim", Default: node1, Follows: true}
-	victim.Candidates = func(_ context.Context, r *kit.Run) ([]string, error) {
-		if !isRunning(r, victim.In(r)) {
-			return []string{victim.In(r)}, nil
-		}
-		return []string{master.In(r)}, nil
-	}
-	returning := kit.Role{Name: victim.Name, Default: node1}
-	returning.Candidates = func(_ context.Context, r *kit.Run) ([]string, error) {
-		others := without(threeNodes(), master.In(r))
-		return firstFilled(without(others, runningOf(r, others...)...), others), nil
-	}
+	victim, returning := watchedVictimRole(master), returningVictimRole(master)
 	id := victim.String()
-	needs := []kit.Need{
-		expect.NoFaults, needStartableSentinels, expect.Running(threeSentinels()...), needOthersRunning(id),
-		needMonitoring(master), needPromotableReplica(master), needData(master.String()),
-	}
+	needs := append([]kit.Need{expect.NoFaults}, watchedFailoverNeeds(master, victim)...)
+	needs = append(needs, needData(master.String()))
 	return []kit.Step{
 		{
 			Name:     "kill",

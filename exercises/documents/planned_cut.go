@@ -17,6 +17,9 @@ type plannedCut struct {
 	class           lab.Class // of the traffic; a partition has lab.AnyClass
 }
 
+// cutBetween returns the cut of one link. A name may be the placeholder of a role.
+func cutBetween(a, b string) plannedCut { return plannedCut{side: []string{a}, otherSide: []string{b}} }
+
 func (c plannedCut) command() kit.Cmd {
 	sides := strings.Join(c.side, ",") + " " + strings.Join(c.otherSide, ",")
 	if len(c.side)+len(c.otherSide) > 2 {
@@ -25,8 +28,11 @@ func (c plannedCut) command() kit.Cmd {
 	return kit.AtLab(strings.TrimSpace("cut " + sides + " " + string(c.class)))
 }
 
-func (c plannedCut) includes(f lab.Fault) bool {
-	crosses := func(a, b string) bool { return slices.Contains(c.side, a) && slices.Contains(c.otherSide, b) }
+func (c plannedCut) includes(r *kit.Run, f lab.Fault) bool {
+	has := func(side []string, node string) bool {
+		return slices.ContainsFunc(side, func(name string) bool { return r.Expand(name) == node })
+	}
+	crosses := func(a, b string) bool { return has(c.side, a) && has(c.otherSide, b) }
 	return f.Kind == netfault.Cut && (crosses(f.From, f.To) || crosses(f.To, f.From))
 }
 
@@ -34,7 +40,8 @@ func (c plannedCut) isMade(r *kit.Run) bool {
 	faults := r.Lab.Faults()
 	for _, a := range c.side {
 		for _, b := range c.otherSide {
-			if !slices.ContainsFunc(faults, func(f lab.Fault) bool { return c.includes(f) && f.Touches(a, b, c.class) }) {
+			cuts := func(f lab.Fault) bool { return c.includes(r, f) && f.Touches(r.Expand(a), r.Expand(b), c.class) }
+			if !slices.ContainsFunc(faults, cuts) {
 				return false
 			}
 		}
@@ -45,7 +52,7 @@ func (c plannedCut) isMade(r *kit.Run) bool {
 // needNoOtherFault is like expect.NoFaults, but allows the cut.
 func (c plannedCut) needNoOtherFault(ctx context.Context, r *kit.Run) error {
 	for _, f := range r.Lab.Faults() {
-		if !c.includes(f) {
+		if !c.includes(r, f) {
 			return kit.Unmetf("the network has another fault: %s", "网络还有其他故障：%s", f.String()).RepairedBy(kit.AtLab("heal"))
 		}
 	}
@@ -68,7 +75,7 @@ func (c plannedCut) needMade(_ context.Context, r *kit.Run) error {
 // untilMade returns a need that counts only while none of the links is cut.
 func (c plannedCut) untilMade(need kit.Need) kit.Need {
 	return func(ctx context.Context, r *kit.Run) error {
-		if slices.ContainsFunc(r.Lab.Faults(), c.includes) {
+		if slices.ContainsFunc(r.Lab.Faults(), func(f lab.Fault) bool { return c.includes(r, f) }) {
 			return nil
 		}
 		return need(ctx, r)

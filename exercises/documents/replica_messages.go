@@ -78,7 +78,8 @@ func linkMessageSteps() []kit.Step {
 		{
 			Name: "heartbeat",
 			Needs: []kit.Need{
-				noFaultsExceptBetween(node1, node2), expect.Running(node1, node2), leadsPSync, unlessCut(copiesNode1(node2)),
+				cutBetween(node1, node2).needNoOtherFault, expect.Running(node1, node2), leadsPSync,
+				cutBetween(node1, node2).untilMade(copiesNode1(node2)),
 			},
 			Answer: expect.Answer("again", expect.If(expectCopy(node2, node1), "once")),
 			Commands: []kit.Cmd{

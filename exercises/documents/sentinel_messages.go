@@ -71,7 +71,7 @@ func failoverMessageSteps(master kit.Role) []kit.Step {
 			Name:  "opinion",
 			Roles: []kit.Role{master},
 			Needs: slices.Concat(
-				[]kit.Need{noFaultsExceptBetween(sentinel1, master.String())},
+				[]kit.Need{cutBetween(sentinel1, master.String()).needNoOtherFault},
 				watchedGroupNeeds(master),
 				[]kit.Need{expect.Running(threeSentinels()...)},
 			),
@@ -84,7 +84,7 @@ func failoverMessageSteps(master kit.Role) []kit.Step {
 		{
 			Name:     "elect",
 			Roles:    []kit.Role{master, victim},
-			Needs:    append([]kit.Need{noFaultsExceptBetween(sentinel1, id)}, watchedFailoverNeeds(master, victim)...),
+			Needs:    append([]kit.Need{cutBetween(sentinel1, id).needNoOtherFault}, watchedFailoverNeeds(master, victim)...),
 			Do:       expect.Sequence(shortenDownAfter, shortenFailovers, reconnectFirstSentinel(victim)),
 			Commands: []kit.Cmd{kit.AtLab("kill " + id)},
 			Messages: []kit.Messages{

@@ -198,6 +198,11 @@ func startExport(b *testing.B, ex kit.Exercise, file string) *session.Session {
 
 // The learner may have promoted a replica, or removed a node from the cluster.
 func TestThePlaygroundWritesToEachFinishedLab(t *testing.T) {
+	cures := map[string][]string{ // these lessons end in an outage
+		documents.SlotsAndSettingsID: {"start node-3", "wait 30s"},
+		documents.ArrangeID:          {"heal", "wait 30s"},
+		documents.OperateID:          {"start {val:first-victim} {val:second-victim}", "wait 30s"},
+	}
 	for _, h := range kept.In(t.TempDir(), "inproc").All() {
 		t.Run(h.Lesson.ID, func(t *testing.T) {
 			if h.Lesson.ID == documents.ResizeID {
@@ -207,6 +212,9 @@ func TestThePlaygroundWritesToEachFinishedLab(t *testing.T) {
 				s, keeper := open(t, h, inproc.Sim(), len(h.Lesson.Steps)-1)
 				must(t, errors.Join(s.RunDo(t.Context()), s.Solve(t.Context())))
 				s.Check(t.Context())
+				for _, line := range cures[h.Lesson.ID] {
+					must(t, s.Lab().Do(t.Context(), s.Expand(line)))
+				}
 				moment, err := keeper.Copy()
 				must(t, errors.Join(err, s.Close()))
 				r := kit.New(play.OnOwnNodes(moment), inproc.Sim(), kit.Do, kit.En)
