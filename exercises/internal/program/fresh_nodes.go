@@ -25,7 +25,7 @@ func Unstarted(directive string, nodes ...string) expect.Action {
 				return line.HasPrefix(directive) && !isAddress
 			})
 			err := errors.Join(n.Stop(ctx), n.SaveConfig(strings.Join(lines, "")))
-			for _, name := range []string{filepath.Base(n.LogFile()), "dump.rdb", "nodes.conf"} {
+			for _, name := range []string{filepath.Base(n.LogFile()), "dump.rdb", "appendonlydir", "nodes.conf"} {
 				err = errors.Join(err, files.RemoveAll(filepath.Join(n.Dir(), name)))
 			}
 			if err != nil {
