@@ -51,7 +51,7 @@ func assemblySteps() []kit.Step {
 		{
 			Name:     "meet",
 			Needs:    running,
-			Commands: meet,
+			Commands: append(meet, cli(node1, "get "+sampleKey)),
 			Messages: []kit.Messages{kit.See(message.Meet).From(node1)},
 			Checks:   []kit.Check{expectAllHaveMet()},
 		},
@@ -74,13 +74,11 @@ func assemblySteps() []kit.Step {
 			Checks: []kit.Check{expectReplicaForEach()},
 		},
 		{
-			Name:  "gossip",
-			Needs: healthyCluster(needMembers(sixNodes()...)),
-			Look:  []kit.Cmd{cli(node2, "cluster info | grep ping")},
-			Messages: []kit.Messages{
-				kit.See(message.Ping, message.Pong).Of(node2, node3).WithRepeats().WithGossip().First(2).In(expect.GossipWithin),
-			},
-			Checks: []kit.Check{expect.ClusterInfo(node2, "cluster_known_nodes", "6")},
+			Name:     "gossip",
+			Needs:    healthyCluster(needMembers(sixNodes()...)),
+			Look:     []kit.Cmd{cli(node2, "cluster info | grep ping")},
+			Messages: pingAndPong(node2),
+			Checks:   []kit.Check{expect.ClusterInfo(node2, "cluster_known_nodes", "6")},
 		},
 	}
 }
@@ -101,7 +99,7 @@ func sampleSlotSteps() []kit.Step {
 			Name:     "ask",
 			Needs:    needs(needSampleSlotOn(node2), needSampleKeyMoved),
 			Answer:   expect.Answer("no", expect.If(expectImportedValue("new"), "yes")),
-			Commands: []kit.Cmd{cli(node2, write), clusterCLI(node2, write)},
+			Commands: []kit.Cmd{kit.At(node2, write), kit.At(node3, "asking"), kit.At(node3, write)},
 			Checks: []kit.Check{
 				expect.Both(expectImportedValue("new"), expect.Refused(node2, "ASK")).
 					Named("node-2 has replied ASK, and node-3 has taken the write", "node-2 回复了 ASK，node-3 接受了写入"),

@@ -54,12 +54,15 @@ func keyPlacementSteps() []kit.Step {
 func sortedSetRingStep() kit.Step {
 	master := clusterkit.OwnerRole("ring-master", node2, lab.SlotOf("ring"))
 	id := master.String()
-	lookUp := kit.At(id, "zrangebyscore ring 100 +inf limit 0 1")
+	moves := kit.At(id, "zrangebyscore ring 100 +inf limit 0 1")
+	stays := kit.At(id, "zrangebyscore ring 900 +inf limit 0 1")
 	return kit.Step{
-		Name:     "ring",
-		Roles:    []kit.Role{master},
-		Needs:    healthyCluster(),
-		Commands: []kit.Cmd{kit.At(id, "zadd ring 400 A 800 B 1200 C"), lookUp, kit.At(id, "zrem ring A"), lookUp},
+		Name:  "ring",
+		Roles: []kit.Role{master},
+		Needs: healthyCluster(),
+		Commands: []kit.Cmd{
+			kit.At(id, "zadd ring 400 A 800 B 1200 C"), moves, stays, kit.At(id, "zrem ring A"), moves, stays,
+		},
 		Checks: []kit.Check{
 			expect.Reply(id, "[B]", "ZRANGEBYSCORE", "ring", "100", "+inf", "LIMIT", "0", "1").
 				Named("hash 100 now belongs to B", "哈希值 100 现在归 B"),
@@ -98,13 +101,11 @@ func pingPongSteps() []kit.Step {
 	countPings := cli(node2, "cluster info | grep ping_sent")
 	return []kit.Step{
 		{
-			Name:  "gossip",
-			Needs: needs,
-			Look:  []kit.Cmd{cli(node2, "cluster nodes | grep myself")},
-			Messages: []kit.Messages{
-				kit.See(message.Ping, message.Pong).Of(node2).WithRepeats().WithGossip().First(2).In(expect.GossipWithin),
-			},
-			Checks: []kit.Check{expect.ClusterInfo(node2, "cluster_known_nodes", "6")},
+			Name:     "gossip",
+			Needs:    needs,
+			Look:     []kit.Cmd{cli(node2, "cluster nodes | grep myself")},
+			Messages: pingAndPong(node2),
+			Checks:   []kit.Check{expect.ClusterInfo(node2, "cluster_known_nodes", "6")},
 		},
 		{
 			Name:   "ping-rate",

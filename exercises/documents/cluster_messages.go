@@ -66,7 +66,10 @@ func meetAndAssignSteps() []kit.Step {
 			Needs:  running,
 			Answer: expect.Answer("down", expect.If(isOnline(node1), "online")),
 			Commands: []kit.Cmd{
-				kit.AtLab("for i in 2 3 4 5; do redis-cli -p node-$i cluster meet {host:node-1} {port:node-1}; done"),
+				kit.AtLab("for p in {port:node-2} {port:node-3} {port:node-4} {port:node-5}; " +
+					"do redis-cli -p $p cluster meet {host:node-1} {port:node-1}; done"),
+				kit.AtLab("wait 3s"),
+				cli(node1, "cluster info | grep -E 'state|known'"),
 			},
 			Messages: []kit.Messages{
 				kit.See(message.Meet).From(node2).To(node1).First(1),
@@ -87,11 +90,13 @@ func meetAndAssignSteps() []kit.Step {
 			Checks:   []kit.Check{expect.EachNode(isOnline).In(expect.GossipWithin)},
 		},
 		{
-			Name:     "moved",
-			Needs:    plannedCluster(clusterkit.NoOpenSlots, needBorderSlotAtSource),
-			Commands: []kit.Cmd{cli(node1, "set "+borderKey+" king"), clusterCLI(node1, "set "+borderKey+" king")},
-			Look:     []kit.Cmd{kit.At(node1, "cluster keyslot "+borderKey), kit.At(node1, "select 1")},
-			Checks:   []kit.Check{expect.RefusedByAny("MOVED"), clusterkit.Stored(borderKey)},
+			Name:  "moved",
+			Needs: plannedCluster(clusterkit.NoOpenSlots, needBorderSlotAtSource),
+			Commands: []kit.Cmd{
+				cli(node1, "set "+borderKey+" king"), clusterCLI(node1, "set "+borderKey+" king"), cli(node1, "select 1"),
+			},
+			Look:   []kit.Cmd{kit.At(node1, "cluster keyslot "+borderKey)},
+			Checks: []kit.Check{expect.RefusedByAny("MOVED"), clusterkit.Stored(borderKey)},
 		},
 	}
 }
@@ -143,18 +148,20 @@ func failAndVoteSteps() []kit.Step {
 	replicate := func(node string) kit.Cmd { return kit.At(node, "cluster replicate {id:node-3}") }
 	return []kit.Step{
 		{
-			Name:     "replicate",
-			Needs:    plannedCluster(clusterkit.NoOpenSlots),
-			Answer:   expect.Answer("never", expect.If(expectReadAfterReadOnly(node4, "foo"), "readonly")),
-			Commands: []kit.Cmd{kit.At(node3, "set foo bar"), replicate(node4), replicate(node5)},
-			Look:     []kit.Cmd{kit.At(node4, "readonly"), kit.At(node4, "get foo")},
+			Name:   "replicate",
+			Needs:  plannedCluster(clusterkit.NoOpenSlots),
+			Answer: expect.Answer("never", expect.If(expectReadAfterReadOnly(node4, "foo"), "readonly")),
+			Commands: []kit.Cmd{
+				kit.At(node3, "set foo bar"), replicate(node4), replicate(node5), waitForSync(),
+				kit.At(node4, "get foo"), kit.At(node4, "readonly"), kit.At(node4, "get foo"),
+			},
 			Messages: []kit.Messages{kit.See(message.Ping, message.Pong).From(node4).To(node1)},
 			Checks:   []kit.Check{expectBothReplicasKnown(), expectReadAfterReadOnly(node4, "foo")},
 		},
 		{
 			Name:     "fail",
 			Needs:    thirdShardNeeds(),
-			Commands: []kit.Cmd{kit.AtLab("kill " + node3)},
+			Commands: []kit.Cmd{kit.AtLab("kill " + node3), kit.AtLab("wait 10s"), kit.At(node1, "get hello")},
 			Look:     []kit.Cmd{kit.At(node1, "cluster count-failure-reports {id:node-3}")},
 			Messages: []kit.Messages{kit.See(message.Suspicion).First(3).In(0), kit.See(message.Fail).First(1)},
 			Checks:   []kit.Check{expect.Considers(node4, node3, lab.HealthFail).In(expect.GossipWithin)},

@@ -25,8 +25,9 @@ func startSixNodesStep() kit.Step {
 		Commands: []kit.Cmd{
 			program.Each(6, program.Append("node-$i/redis.conf", "cluster-enabled yes")),
 			program.Each(6, program.Server("node-$i")),
+			kit.AtLab("cat node-1/nodes.conf"),
 		},
-		Look:   []kit.Cmd{kit.AtLab("cat node-1/redis.conf"), kit.AtLab("cat node-1/nodes.conf")},
+		Look:   []kit.Cmd{kit.AtLab("cat node-1/redis.conf")},
 		Checks: []kit.Check{expect.EachNode(inClusterMode)},
 	}
 }
@@ -48,6 +49,14 @@ func createStep() kit.Step {
 // suspicionsAndFail doesn't wait long for all four suspicions, since one may be enough for FAIL.
 func suspicionsAndFail() []kit.Messages {
 	return []kit.Messages{kit.See(message.Suspicion).First(4).In(time.Second), kit.See(message.Fail).First(1)}
+}
+
+// pingAndPong names the two kinds separately, since a node's first two packets may both be pings.
+func pingAndPong(node string) []kit.Messages {
+	return []kit.Messages{
+		kit.See(message.Ping).From(node).WithRepeats().WithGossip().First(1).In(expect.GossipWithin),
+		kit.See(message.Pong).To(node).WithRepeats().WithGossip().First(1).In(expect.GossipWithin),
+	}
 }
 
 func expectThreeMasters() kit.Check {

@@ -39,13 +39,16 @@ func deploySteps() []kit.Step {
 	noMajority := expect.Fails(sentinel1, "NOQUORUM", "SENTINEL", "CKQUORUM", lab.MyMaster).In(expect.GossipWithin)
 	return []kit.Step{
 		{
-			Name:     "replica-dies",
-			Roles:    []kit.Role{master, replica},
-			Needs:    watching(needOthersRunning(replica.String()), needOneMaster(master.String(), reconfigureTime)),
-			Answer:   expect.Answer("promote", expect.If(stillLeads, "mark")),
-			Commands: []kit.Cmd{kit.AtLab("kill " + replica.String())},
-			Look:     []kit.Cmd{cli(sentinel1, "sentinel replicas mymaster | grep s_down")},
-			Checks:   []kit.Check{expectReplicaMarkedDown(replica), stillLeads},
+			Name:   "replica-dies",
+			Roles:  []kit.Role{master, replica},
+			Needs:  watching(needOthersRunning(replica.String()), needOneMaster(master.String(), reconfigureTime)),
+			Answer: expect.Answer("promote", expect.If(stillLeads, "mark")),
+			Commands: []kit.Cmd{
+				kit.AtLab("kill " + replica.String()),
+				kit.AtLab("wait 5s"),
+				cli(sentinel1, "sentinel replicas mymaster | grep s_down"),
+			},
+			Checks: []kit.Check{expectReplicaMarkedDown(replica), stillLeads},
 		},
 		{
 			Name:     "master-dies",

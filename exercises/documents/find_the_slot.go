@@ -8,7 +8,6 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
-	"redislab/lab/message"
 )
 
 // findTheSlotLesson: the learner plays a client of a cluster, and sees how its nodes keep in touch.
@@ -44,15 +43,15 @@ func findTheSlotLesson() kit.Exercise {
 				Roles:    roles,
 				Needs:    healthyCluster(),
 				Look:     []kit.Cmd{cli(via, "cluster info | grep ping_sent")},
-				Messages: []kit.Messages{kit.See(message.Ping, message.Pong).Of(via, at).WithGossip().WithRepeats().First(2)},
-				Checks:   []kit.Check{expect.BusMessagesRise(via, "pong_received")},
+				Messages: pingAndPong(via),
+				Checks:   []kit.Check{expect.BusMessagesRise(via, "ping_sent")},
 			},
 			{
 				Name:     "jitter",
 				Roles:    roles,
 				Needs:    healthyCluster(),
 				Answer:   expect.Answer("replaced", expect.If(notSuspected, "stays").And(expect.Role(at, "master"))),
-				Commands: []kit.Cmd{kit.At(at, "debug sleep 2"), cli(via, "cluster info | grep fail")},
+				Commands: []kit.Cmd{kit.At(at, "debug sleep 2"), infoLines(at, "replication", "role")},
 				Look:     []kit.Cmd{kit.At(via, "config get cluster-node-timeout")},
 				Checks:   []kit.Check{expect.Both(expect.Role(at, "master"), expect.Called(at, "debug", 1))},
 			},

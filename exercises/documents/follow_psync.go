@@ -40,10 +40,16 @@ func psyncRequestSteps() []kit.Step {
 			Checks: []kit.Check{expect.Follows(node2, node1)},
 		},
 		{
-			Name:     "write",
-			Needs:    psyncNeeds(node2),
-			Answer:   expect.AnswerWhen("master", "replica", masterRunsReads),
-			Commands: []kit.Cmd{cli(node1, "set name king"), cli(node1, "get name"), cli(node2, "get name")},
+			Name:   "write",
+			Needs:  psyncNeeds(node2),
+			Answer: expect.AnswerWhen("master", "replica", masterRunsReads),
+			Commands: []kit.Cmd{
+				cli(node1, "set name king"),
+				cli(node2, "set name queen"),
+				cli(node2, "get name"),
+				cli(node1, "get name"),
+				infoLines(node1, "commandstats", "cmdstat_get"),
+			},
 			Messages: []kit.Messages{kit.See(message.Write).To(node2)},
 			Checks:   []kit.Check{offsetGrows(), expect.InSync(node2, node1)},
 		},
@@ -78,7 +84,7 @@ func psyncArgumentSteps() []kit.Step {
 				cli(node1, "set city paris"),
 				infoLines(node1, "replication", "master_repl_offset"),
 			},
-			Messages: []kit.Messages{kit.See(message.Ack).From(node2)},
+			Messages: []kit.Messages{kit.See(message.Write).To(node2), kit.See(message.Ack).From(node2)},
 			Look:     []kit.Cmd{infoLines(node2, "replication", "slave_repl_offset")},
 			Checks:   []kit.Check{offsetGrows(), expect.InSync(node2, node1)},
 		},
@@ -118,8 +124,8 @@ func fullResyncSteps() []kit.Step {
 			Name:     "full",
 			Needs:    append(psyncNeeds(), expect.Running(node3), masterLacksStray()),
 			Answer:   expect.Answer("kept", expect.If(expect.NoKey(node3, "stray"), "gone")),
-			Commands: []kit.Cmd{attach(node3, node1)},
-			Look:     []kit.Cmd{cli(node3, "get stray"), cli(node3, "get name")},
+			Commands: []kit.Cmd{attach(node3, node1), waitForSync(), cli(node3, "get stray")},
+			Look:     []kit.Cmd{cli(node3, "get name")},
 			Messages: []kit.Messages{kit.See(message.PSync, message.Snapshot).Of(node3)},
 			Checks: []kit.Check{
 				expect.Both(expect.Follows(node3, node1), sharesHistory(node3, node1)),
@@ -180,6 +186,9 @@ func partialResyncSteps() []kit.Step {
 }
 
 func infoLines(node, section, part string) kit.Cmd { return cli(node, "info "+section+" | grep "+part) }
+
+// waitForSync gives a new replica time to connect and to load a snapshot, before the learner reads from it.
+func waitForSync() kit.Cmd { return kit.AtLab("wait 3s") }
 
 func attach(replica, master string) kit.Cmd {
 	return cli(replica, "replicaof {host:"+master+"} {port:"+master+"}")

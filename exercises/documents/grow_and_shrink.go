@@ -179,7 +179,7 @@ func leaveSteps() []kit.Step {
 			Roles:    []kit.Role{leaver, entry},
 			Needs:    append(healthyCluster(needBothKeys, needEmptied(leaver)), expect.Running(leaver.String())),
 			Answer:   expect.Answer("stops", expect.If(expect.Up(leaver.String()), "runs")),
-			Commands: []kit.Cmd{program.DelNode(leaver.String(), entry.String())},
+			Commands: []kit.Cmd{program.DelNode(leaver.String(), entry.String()), cli(leaver.String(), "ping")},
 			Checks:   []kit.Check{expect.OfRole(leaver, isForgotten)},
 		},
 		{

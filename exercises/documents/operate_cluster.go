@@ -58,12 +58,17 @@ func rackSteps() []kit.Step {
 			Checks:   []kit.Check{expectHealth(node2, node3, lab.HealthFail)},
 		},
 		{
-			Name:     "stranded",
-			Needs:    needs(rack, shard, rack.needMade),
-			Answer:   expect.Answer("yes", expect.If(staysReplica, "no")),
-			Commands: []kit.Cmd{kit.AtLab("kill " + node3)},
-			Look:     []kit.Cmd{cli(node4, "cluster nodes | grep master")},
-			Checks:   []kit.Check{expectHealth(node4, node3, lab.HealthPFail), staysReplica},
+			Name:   "stranded",
+			Needs:  needs(rack, shard, rack.needMade),
+			Answer: expect.Answer("yes", expect.If(staysReplica, "no")),
+			Commands: []kit.Cmd{
+				cli(node1, "get hello"),
+				kit.AtLab("kill " + node3),
+				kit.AtLab("wait 7s"),
+				infoLines(node4, "replication", "role"),
+			},
+			Look:   []kit.Cmd{cli(node4, "cluster nodes | grep master")},
+			Checks: []kit.Check{expectHealth(node4, node3, lab.HealthPFail), staysReplica},
 		},
 		{
 			Name:     "heal",
@@ -96,7 +101,13 @@ func rankSteps() []kit.Step {
 			Needs: []kit.Need{
 				link.needNoOtherFault, others, expect.Running(node3), ifRunning(node1, shard), ifRunning(node1, link.needMade),
 			},
-			Commands: []kit.Cmd{kit.AtLab("kill " + node1), kit.AtLab("heal")},
+			Commands: []kit.Cmd{
+				kit.AtLab("kill " + node1),
+				kit.AtLab("heal"),
+				kit.AtLab("wait 7s"),
+				kit.AtLab("cat node-5/redis.log | grep rank"),
+				kit.AtLab("cat node-7/redis.log | grep rank"),
+			},
 			Messages: []kit.Messages{kit.See(message.VoteRequest, message.Vote)},
 			Checks: []kit.Check{
 				expect.OneIsMaster(node5, node7).In(clusterkit.ElectionTimeout),

@@ -28,12 +28,14 @@ func slotLimitSteps(master kit.Role) []kit.Step {
 	refusesTwoSlots := expect.Fails(id, "CROSSSLOT", "MGET", "hello", "bar")
 	return []kit.Step{
 		{
-			Name:     "batch",
-			Roles:    []kit.Role{master},
-			Needs:    healthyCluster(),
-			Answer:   expect.Answer("works", expect.If(refusesTwoSlots, "refused")),
-			Commands: []kit.Cmd{kit.At(id, "mset hello world bar 1"), kit.At(id, "mset hello world {hello}bar 1")},
-			Checks:   []kit.Check{expect.RefusedByAny("CROSSSLOT"), clusterkit.Stored("{hello}bar")},
+			Name:   "batch",
+			Roles:  []kit.Role{master},
+			Needs:  healthyCluster(),
+			Answer: expect.Answer("works", expect.If(refusesTwoSlots, "refused")),
+			Commands: []kit.Cmd{
+				kit.At(id, "mset hello world bar 1"), kit.At(id, "mset hello world {hello}bar 1"), cli(id, "select 1"),
+			},
+			Checks: []kit.Check{expect.RefusedByAny("CROSSSLOT"), clusterkit.Stored("{hello}bar")},
 		},
 	}
 }
