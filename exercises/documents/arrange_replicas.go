@@ -87,10 +87,14 @@ func laggingReplicaSteps() []kit.Step {
 			Needs:      needs,
 			ResumeNeed: expect.NoFaults,
 			Commands: []kit.Cmd{
-				link.command(), cli(node3, "client kill type master"), cli(node1, "set hello again"), kit.AtLab("heal"),
+				link.command(), cli(node1, "client kill type replica"), cli(node1, "set hello again"), kit.AtLab("heal"),
 			},
-			Messages: []kit.Messages{kit.See(message.PSync, message.Write).Of(node3)},
-			Checks:   []kit.Check{servesPartialResync(), expect.Get(node3, "hello", "again")},
+			Messages: []kit.Messages{kit.See(message.PSync).First(4), kit.See(message.Write).To(node3)},
+			Checks: []kit.Check{
+				expect.Rises(node1, "stats", "sync_partial_ok", 2).In(expect.SyncWithin).
+					Named("node-1 has replied CONTINUE twice", "node-1 回复了两次 CONTINUE"),
+				expect.Get(node3, "hello", "again"),
+			},
 		},
 		{
 			Name:  "lag",
