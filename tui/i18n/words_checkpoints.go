@@ -2,8 +2,8 @@ package i18n
 
 // Where the nodes of a hands-on lab come from.
 var (
-	NodesKept = text("Your nodes and keys are as you left them. They restarted; TTLs kept running.",
-		"你的节点和键都和离开时一样。节点已重启，TTL 照常计时。")
+	NodesKept = text("Your nodes and keys are as you left them. The nodes have restarted.",
+		"你的节点和键都和离开时一样。节点已重启。")
 	NodesInterrupted = text("The lab wasn't saved at its end. What you did after %s is lost.",
 		"上次结束时没有保存，%s 之后的操作已丢失。")
 	NodesRestored = text("Your nodes and keys are as they were at %s.", "你的节点和键已回到 %s 的状态。")

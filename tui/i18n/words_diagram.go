@@ -63,7 +63,7 @@ var (
 	CaptionODownFmt              = text("Enough sentinels agree (the quorum), so %s is o_down.", "看法一致的哨兵达到 quorum，%s 被标记为 o_down。")
 	CaptionLeaderCandidateFmt    = text("%s votes for itself as leader and asks for %d votes in all.", "%s 投自己一票，竞选领头哨兵，共需 %d 票。")
 	CaptionLeaderElectedFmt      = text("%s has enough votes and leads the failover.", "%s 得票足够，开始主持故障转移。")
-	CaptionReplicaChosenFmt      = text("%s picks %s and sends it REPLICAOF NO ONE.", "%s 选中 %s，向它发送 REPLICAOF NO ONE。")
+	CaptionReplicaChosenFmt      = text("%s picks %s and sends it SLAVEOF NO ONE.", "%s 选中 %s，向它发送 SLAVEOF NO ONE。")
 	CaptionPromotedFmt           = text("%s reports that it is a master now.", "%s 报告自己已是主节点。")
 	CaptionSwitchMasterFmt       = text("The sentinels announce %s as the new master.", "哨兵宣布 %s 是新的主节点。")
 	CaptionClientFindsMasterFmt  = text("The client gets the new address and writes to %s.", "客户端取得新地址，改为写入 %s。")

@@ -16,6 +16,7 @@ var (
 		"重定向会原样显示；执行 redis-cli -c 之后会自动跟随。")
 	ConsolePasteTooLong     = text("Nothing was pasted: a line can have at most 65536 characters.", "没有粘贴：一行最多 65536 个字符。")
 	ConsoleLabCommandHint   = text("A command for the lab, not for a node. Type: ", "这是给实验环境的命令，不是给节点的。请输入：")
+	ConsoleFollowed         = text("(-c follows %s to %s)", "（-c 按 %s 转向 %s）")
 	ConsoleFollowsRedirects = text("The prompt follows MOVED and ASK now. To stop that, type exit.",
 		"现在自动跟随 MOVED 和 ASK；输入 exit 即可停止。")
 	FollowRedirectsHelp = text("follow MOVED, ASK", "跟随 MOVED、ASK")
@@ -68,6 +69,7 @@ var (
 	TopoSentinels        = text("sentinels", "哨兵")
 	TopoSlots            = text("slots", "槽")
 	TopoNodesAgreeFmt    = text("%d of %d nodes agree", "%d/%d 个节点看法一致")
+	TopoSettlingFmt      = text("%d of %d nodes don't serve yet", "%d/%d 个节点尚未开始服务")
 	TopoClusterDownFmt   = text("%d of %d nodes answer CLUSTERDOWN", "%d/%d 个节点回复 CLUSTERDOWN")
 	TopoQuorumsDifferFmt = text("quorums differ: %d to %d of %d", "quorum 不一致：%d 到 %d（共 %d）")
 	TopoQuorumTooHighFmt = text("quorum %d, sentinels %d", "quorum %d（哨兵 %d 个）")

@@ -42,12 +42,12 @@ var (
 	TryHint            = text("optional, with tab: %s", "可选，按 tab 填入：%s")
 	MoreToRead         = text("▼ press enter to read on", "▼ 按 enter 继续阅读")
 	LineWaitsForAnswer = text("“%s” will run once you have answered.", "“%s”会在你回答之后执行。")
-	WatchTimeout       = text("Watch the countdown: %s counts as down only when it has run out.",
-		"留意倒计时：倒计时结束后，%s 才会被视为下线。")
+	WatchTimeout       = text("Watch the diagram: a node suspects %s only after its own timeout.",
+		"留意上图：各节点要等到自己超时，才会怀疑 %s 已下线。")
 	WatchElection = text("Watch the diagram: it shows each stage of the failover.",
 		"留意上图：它会显示故障转移的每个阶段。")
-	SlowMotionStatus = text("Watch the diagram: it shows the election in slow motion.",
-		"留意上图：正在慢速播放选举的过程。")
+	SlowMotionStatus = text("Watch the diagram: it shows what happens in slow motion.",
+		"留意上图：正在慢速播放事情的经过。")
 	WatchNodes    = text("Watch the diagram: the nodes need some time.", "留意上图：节点需要一点时间。")
 	KeepsChecking = text("The lab keeps checking.", "实验环境会继续检查。")
 	StepFailed    = text("✗ This step didn't finish. Reset it to try again.", "✗ 这一步没有完成。重置后可以再试。")

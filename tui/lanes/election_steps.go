@@ -138,6 +138,9 @@ func (e Election) WithoutStale(v view.View) Election {
 		if n := len(e.Beats); n == 2 { // more nodes may have come to suspect it
 			e.Beats = slices.Clone(e.Beats)
 			e.Beats[1].SuspectedBy = suspectingNodes(v, e.OldMaster)
+			if len(e.Beats[1].SuspectedBy) > 1 {
+				e.Beats[1].After = 0 // that was the time of the first
+			}
 		}
 	}
 	return e

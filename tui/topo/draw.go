@@ -107,8 +107,9 @@ func (s Stage) drawer(scene Scene, t *widget.Theme, lang i18n.Lang) drawer {
 	}
 	d := drawer{Scene: scene, Stage: s, view: v, theme: t, lang: lang, rivalMasters: s.rivalMasters(v)}
 	d.ownedSlots = v.WithoutOutsiders().SlotMap()
-	if scene.FromOutside && len(v.Nodes) > 1 && !slices.ContainsFunc(v.Nodes, hasMet) {
-		d.ownedSlots = claimsOfStrangers(v)
+	areStrangers := scene.FromOutside && len(v.Nodes) > 1 && !slices.ContainsFunc(v.Nodes, hasMet)
+	if areStrangers || s.hasFreshClaims(v, d.ownedSlots) {
+		d.ownedSlots = ownClaims(v)
 	}
 	d.IsCluster = d.IsCluster || v.IsCluster() || d.looksLikeCluster()
 	d.electionRoles, d.places, d.showsIPs = d.findElectionRoles(), d.shownPlaces(), differByIP(v.Nodes)
@@ -120,18 +121,6 @@ func (s Stage) drawer(scene Scene, t *widget.Theme, lang i18n.Lang) drawer {
 }
 
 func hasMet(n view.NodeView) bool { return n.Cluster != nil && len(n.Cluster.Members) > 1 }
-
-// claimsOfStrangers returns the slots of nodes that haven't met, each by its own word. They have no opinion of each other's.
-func claimsOfStrangers(v view.View) []view.Owned {
-	all := view.NodeView{State: view.StateUp, Cluster: new(view.ClusterView)}
-	for _, n := range view.ClusterNodes(v) {
-		all.Cluster.Members = append(all.Cluster.Members, n.Cluster.Members...)
-	}
-	if len(all.Cluster.Members) == 0 {
-		return nil
-	}
-	return view.View{Nodes: []view.NodeView{all}}.SlotMap()
-}
 
 // looksLikeCluster reports whether a sketch looks like a cluster: several masters with replicas, and no sentinels.
 func (d drawer) looksLikeCluster() bool {

@@ -91,7 +91,9 @@ func (d drawer) sentinelBoxLines(n view.NodeView, width int) []string {
 	epoch := d.theme.Faint.Render(firstFitting(width, d.epochLabel(n.Sentinel, fullDetail), d.epochLabel(n.Sentinel, shortAddrs)))
 	if d.showsElection() {
 		master := map[bool]string{false: d.Election.OldMaster, true: d.Election.NewMaster}[d.Election.HasBeat(view.StageSwitch)]
-		return []string{cmp.Or(d.electionRoles[n.ID], d.theme.Faint.Render(fmt.Sprintf(i18n.DiagramWatchesFmt.In(d.lang), master)))}
+		mark := d.electionRoles[n.ID]
+		mark = firstFitting(width, mark, strings.Replace(mark, "sentinel-", "#", 1)) // keep who has got the vote
+		return []string{cmp.Or(mark, d.theme.Faint.Render(fmt.Sprintf(i18n.DiagramWatchesFmt.In(d.lang), master)))}
 	}
 	_, style, word := d.stateStyle(n)
 	does, matter := d.failoverRole(n, w, noFailoverState, n.Sentinel.Epoch), d.sentinelProblems(n, word, style, fullDetail)

@@ -73,7 +73,7 @@ func isCutBetween(v view.View, a, b string) bool {
 func (s Stage) rivalMasters(v view.View) (ids []string) {
 	for _, shard := range s.shards(v) {
 		for _, n := range shard {
-			if slices.ContainsFunc(shard, func(o view.NodeView) bool { return s.areRivals(n, o) }) {
+			if slices.ContainsFunc(shard, func(o view.NodeView) bool { return s.areRivals(v, n, o) }) {
 				ids = append(ids, n.ID)
 			}
 		}
@@ -81,12 +81,15 @@ func (s Stage) rivalMasters(v view.View) (ids []string) {
 	return ids
 }
 
-func (s Stage) areRivals(a, b view.NodeView) bool {
+func (s Stage) areRivals(v view.View, a, b view.NodeView) bool {
 	if a.ID == b.ID || !isActiveMaster(a) || !isActiveMaster(b) {
 		return false
 	}
 	if a.Cluster == nil {
 		return s.MayMissCuts || s.services.byNode[a.ID] == s.services.byNode[b.ID]
+	}
+	if s.isHandingOver(v, a, b) || s.isHandingOver(v, b, a) {
+		return false
 	}
 	bothServe := a.Cluster.OK && b.Cluster != nil && b.Cluster.OK // a node that answers CLUSTERDOWN takes no writes
 	return bothServe && slotsOverlap(claimedSlots(a), claimedSlots(b))

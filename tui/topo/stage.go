@@ -15,6 +15,7 @@ type Stage struct {
 
 	traffic  traffic
 	services services
+	settling settling
 	// shardByNode numbers the groups of nodes that hold the same data. A node keeps its number when its master dies or it becomes one, so the
 	// number decides its place.
 	shardByNode  map[string]int
@@ -28,6 +29,7 @@ type Stage struct {
 func (s *Stage) AddView(v view.View) {
 	s.traffic.add(v)
 	s.services.add(v)
+	s.settling.add(v)
 	s.trackReshard(v) // first, because a source that gives its last slot away joins the target's shard
 	s.updateShards(v)
 	s.deepestShard = max(s.deepestShard, maxShardSize(s.shards(v)))

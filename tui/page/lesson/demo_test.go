@@ -93,5 +93,5 @@ func TestKeysWhileTheLabTypes(t *testing.T) {
 func TestDemoTellsWhatHappens(t *testing.T) {
 	d := newDemoDriver(t, kit.En, 80, 24)
 	d.s.InitialEvents = parseEvents(midFailoverEventLog)
-	d.start().showMidStep().wantText("No writes for: 30.9 s", "sentinel-1 picks node-2 and sends it REPLICAOF NO ONE.")
+	d.start().showMidStep().wantText("No writes for: 30.9 s", "sentinel-1 picks node-2 and sends it SLAVEOF NO ONE.")
 }
