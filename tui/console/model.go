@@ -28,6 +28,7 @@ type Target struct {
 // Words are the console's texts in the learner's language.
 type Words struct {
 	Waiting, Streaming, NoNode, SeveralNodes, GivenUp string
+	Followed                                          string // a format for MOVED or ASK, and a node
 	Follows, Shows                                    string // about redis-cli with and without -c
 	ForLab                                            string // stands before a line that was meant for the lab
 	TooLong                                           string // a pasted line doesn't fit

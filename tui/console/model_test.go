@@ -60,7 +60,8 @@ func (f fakeNode) serve(conn net.Conn, addr string, received func(line string)) 
 func testModel(f fakeNode) Model {
 	m := New(f.dial, Words{
 		Waiting: "waiting", Streaming: "streaming", NoNode: "no such node", SeveralNodes: "more than one",
-		GivenUp: "stopped", Follows: "follows", Shows: "shows", ForLab: "for the lab: ",
+		Followed: "(%s to %s)",
+		GivenUp:  "stopped", Follows: "follows", Shows: "shows", ForLab: "for the lab: ",
 	}, transcript.New())
 	m.SetTargets([]Target{{ID: "node-1", Addr: "127.0.0.1:7001"}, {ID: "node-2", Addr: "127.0.0.1:7002"},
 		{ID: "lab", Line: func(_ context.Context, line string) (string, error) {

@@ -2,6 +2,7 @@ package console
 
 import (
 	"cmp"
+	"fmt"
 	"net"
 	"slices"
 	"strings"
@@ -35,9 +36,12 @@ func (m Model) followRedirect(msg DoneMsg) (Model, tea.Cmd) {
 		m.log.Reply(msg.Output)
 		return m.runQueued()
 	}
-	m.log.Reply(dialog.Redirect{Slot: to.Slot, To: to.To}.String())
 	t := m.targets[there]
-	if !c.keepsPrompt {
+	if c.keepsPrompt { // redis-cli mentions a redirection only at its prompt
+		code, _, _ := strings.Cut(strings.TrimPrefix(msg.Output, "(error) "), " ")
+		m.Print(fmt.Sprintf(m.texts.Followed, code, t.ID))
+	} else {
+		m.log.Reply(dialog.Redirect{Slot: to.Slot, To: to.To}.String())
 		m.targetIndex = there
 	}
 	m.disconnect(msg.Target)

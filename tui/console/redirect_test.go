@@ -126,3 +126,12 @@ func TestRedisCLIOnTheLine(t *testing.T) {
 		}
 	}
 }
+
+func TestASingleCommandGetsTheLabsRemarkOnARedirect(t *testing.T) {
+	m := submitLine(t, newRedirectingPair(t).console(), "redis-cli -c GET there")
+	defer m.Close()
+	want := []string{"$ redis-cli -c GET there", "(MOVED to node-2)", `"b"`}
+	if got := m.outputLines(); !slices.Equal(got, want) {
+		t.Errorf("output = %q, want %q", got, want)
+	}
+}

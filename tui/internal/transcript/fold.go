@@ -39,6 +39,12 @@ func (l *Log) SetSubject(markdown string) {
 	l.subject = slices.Compact(l.subject)
 }
 
+// isGoodStart reports whether the reply is the log of a server that has come up.
+func (r reply) isGoodStart() bool {
+	isReady := func(line string) bool { return strings.Contains(line, "Ready to accept") }
+	return r.isOutput && !r.isOpen && len(r.lines) > 2 && slices.ContainsFunc(r.lines, isReady)
+}
+
 // folded returns the most relevant lines in their order, and a note that says how to see all.
 func (r reply) folded(s Style) (rows []string) {
 	shown := r.relevantLines(s.ReplyRows)

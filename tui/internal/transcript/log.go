@@ -14,11 +14,12 @@ import (
 
 // Style is all that an entry's lines depend on.
 type Style struct {
-	Theme     *widget.Theme
-	Markdown  *widget.Markdown
-	Lang      kit.Lang
-	Width     int
-	ReplyRows int // a longer reply is folded
+	Theme       *widget.Theme
+	Markdown    *widget.Markdown
+	Lang        kit.Lang
+	Width       int
+	ReplyRows   int  // a longer reply is folded
+	FoldsStarts bool // and so is the log of a server that has started well
 }
 
 // Entry is a part of a transcript.

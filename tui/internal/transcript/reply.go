@@ -89,6 +89,9 @@ func (r reply) Lines(s Style) []string {
 
 // unfolded returns all rows, if they take no more room than the folded reply with its note.
 func (r reply) unfolded(s Style) (rows []string, fits bool) {
+	if s.FoldsStarts && r.isGoodStart() {
+		return nil, false
+	}
 	room := s.ReplyRows + 1
 	if len(r.lines) > room || r.bytes > maxBytesPerCell*s.Width*room {
 		return nil, false

@@ -150,3 +150,16 @@ func TestAQuestionKeepsTheMastersWithTheirIDs(t *testing.T) {
 	l.Output(master + "\n" + strings.Repeat("S: b\n", 5) + "How many slots?")
 	wantWindow(t, l.Window(f), "… 2 of 7 lines; ctrl+o shows all|"+master+"|How many slots?", false)
 }
+
+func TestOnlyAGoodStartIsFolded(t *testing.T) {
+	for last, want := range map[string]bool{"* Ready to accept connections": false, "# Bad directive": true} {
+		l, f := New(), frame(10)
+		f.FoldsStarts = true
+		l.Output("# WARNING: databases\n* Loading\n" + last + "\n")
+		l.EndOutput()
+		got := strings.Join(l.Window(f).Lines, "|")
+		if strings.Contains(got, "WARNING") != want || !strings.Contains(got, last) {
+			t.Errorf("window = %q, want the last line, and the warning: %t", got, want)
+		}
+	}
+}

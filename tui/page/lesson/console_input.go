@@ -137,8 +137,9 @@ func (m *consoleModel) texts() console.Words {
 	return console.Words{
 		Waiting: i18n.ConsoleWaiting.In(lang), Streaming: i18n.ConsoleStreaming.In(lang),
 		NoNode: i18n.ConsoleNoNode.In(lang), SeveralNodes: i18n.ConsoleSeveralNodes.In(lang),
-		GivenUp: i18n.ConsoleStopped.In(lang),
-		Follows: i18n.ConsoleFollowsRedirects.In(lang), Shows: i18n.ConsoleRedirectsNotFollowed.In(lang),
+		GivenUp:  i18n.ConsoleStopped.In(lang),
+		Followed: i18n.ConsoleFollowed.In(lang),
+		Follows:  i18n.ConsoleFollowsRedirects.In(lang), Shows: i18n.ConsoleRedirectsNotFollowed.In(lang),
 		Running: i18n.JobRunning.In(lang), Answer: i18n.JobAnswer.In(lang), InBackground: i18n.JobInBackground.In(lang), Lang: lang,
 		JobEnded: i18n.JobEnded.In(lang), TooManyJobs: i18n.TooManyJobs.In(lang), ExitStatus: i18n.JobExitStatus.In(lang),
 		ForLab: i18n.ConsoleLabCommandHint.In(lang), TooLong: i18n.ConsolePasteTooLong.In(lang),

@@ -21,7 +21,10 @@ func (m *Model) transcriptStyle() transcript.Style {
 	if m.console.Asking() { // the learner has to read the plan that they approve
 		replyRows = max(replyRows, m.layout().talk.h-4)
 	}
-	return transcript.Style{Theme: c.Theme, Markdown: c.Markdown, Lang: c.Lang, Width: m.textWidth(), ReplyRows: replyRows}
+	return transcript.Style{
+		Theme: c.Theme, Markdown: c.Markdown, Lang: c.Lang, Width: m.textWidth(), ReplyRows: replyRows,
+		FoldsStarts: c.Walk.IsOnRoute(), // other lessons may be about that log
+	}
 }
 
 // window returns the part of the transcript that fits between the step's title and the status.
