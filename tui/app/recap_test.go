@@ -137,3 +137,15 @@ func TestTheRecapDoesNotLeadOutOfAClassPlan(t *testing.T) {
 	s.press("p n")
 	s.wantText(recap)
 }
+
+func TestADocumentsRecapSuggestsItsDeeperLessons(t *testing.T) {
+	s, d := newAppDriver(t, t.TempDir()), walkthrough.Routes()[3]
+	s.passRoute(d)
+	s.finishDocument(d) // with a wrong prediction about the bus
+	for presses := 0; presses < 20 && !s.shows("On the same topic"); presses++ {
+		s.press("enter")
+	}
+	if !s.shows("On the same topic") || s.shows("documents/") {
+		t.Errorf("want lessons beside this route, and none of another route:\n%s", s.View())
+	}
+}

@@ -85,12 +85,12 @@ func TestLeavingAPassedSectionSelectsTheNext(t *testing.T) {
 func TestAStepHasOneNumber(t *testing.T) {
 	s := newAppDriver(t, t.TempDir())
 	s.press("b 4 j enter")
-	s.wantText("2 Failover by hand", "step 1/3", "1. Promote and re-point")
+	s.wantText("2 Failover by hand", "step 1/1", "1. Failover by hand")
 	if got := s.Status(); got.Section.Number != "2" || got.StepInSection != 0 {
 		t.Errorf("a teacher sees section %s, index %d, want section 2, index 0", got.Section.Number, got.StepInSection)
 	}
 	s.press("/[")
-	s.wantText("1 › 3. The replicas reconnect", "step 1/3", "Promote and re-point")
+	s.wantText("1 › 5. The heartbeat", "step 1/1")
 }
 
 func TestGoingDeeperLeadsBackToTheSections(t *testing.T) {

@@ -6,7 +6,9 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises"
+	"redislab/exercises/documents"
 	"redislab/exercises/kit"
+	"redislab/exercises/walkthrough"
 	"redislab/tui/page"
 	"redislab/tui/state"
 )
@@ -79,7 +81,7 @@ func (c Course) pathLessons() (all []lessonProgress) {
 				l.predictions = append(l.predictions, p)
 			}
 		}
-		l.finished = l.finished || len(l.passedSteps) == len(ex.Steps) // a document takes only some steps of a lesson
+		l.finished = l.finished || len(l.passedSteps) == len(ex.Steps)
 		if l.finished || len(l.passedSteps) > 0 || c.CanRun(ex) {
 			all = append(all, l)
 		}
@@ -105,7 +107,7 @@ const (
 	onPath         suggestionReason = iota // it is an unfinished lesson of the path
 	buildsOn                               // it names that lesson in its After
 	prerequisiteOf                         // that lesson names it in its After
-	sameTopic                              // both are in one chapter
+	sameTopic                              // both are in one chapter, or it goes deeper into a document's section
 )
 
 // suggestion is a lesson to take next.
@@ -145,7 +147,8 @@ func (c Course) suggestLessons(path []lessonProgress) (all []suggestion) {
 	}
 	for _, l := range slices.Backward(path) {
 		if l.finished {
-			followers := slices.DeleteFunc(c.relatedLessons(l, curriculum), func(s suggestion) bool { return s.reason != buildsOn })
+			isAside := func(s suggestion) bool { return s.reason != buildsOn && l.Chapter != documents.ChapterID }
+			followers := slices.DeleteFunc(c.relatedLessons(l, curriculum), isAside)
 			addOne(followers, func(a, b kit.Exercise) bool { return a.Chapter == b.Chapter })
 		}
 	}
@@ -159,6 +162,7 @@ func (c Course) relatedLessons(l lessonProgress, curriculum []kit.Exercise) (all
 	if i := slices.IndexFunc(curriculum, func(ex kit.Exercise) bool { return ex.ID == l.ID }); i >= 0 {
 		before = curriculum[i].After
 	}
+	deeper := deeperLessons(l)
 	for _, ch := range c.Chapters {
 		for _, ex := range ch.Lessons {
 			ready := !slices.ContainsFunc(ex.After, func(id string) bool { return id != l.ID && !c.isFinished(id) })
@@ -168,11 +172,28 @@ func (c Course) relatedLessons(l lessonProgress, curriculum []kit.Exercise) (all
 				all = append(all, suggestion{ex, buildsOn, l})
 			case slices.Contains(before, ex.ID):
 				all = append(all, suggestion{ex, prerequisiteOf, l})
-			case ready && ex.Chapter == l.Chapter:
+			case deeper[ex.ID], ready && ex.Chapter == l.Chapter && l.Chapter != documents.ChapterID:
 				all = append(all, suggestion{ex, sameTopic, l})
 			}
 		}
 	}
 	slices.SortStableFunc(all, func(a, b suggestion) int { return int(a.reason - b.reason) })
 	return all
+}
+
+// deeperLessons returns the IDs of the lessons that go deeper into l's sections: those with a wrong prediction, if any.
+func deeperLessons(l lessonProgress) map[string]bool {
+	ids, wrong := map[string]bool{}, wrongPredictions(l)
+	matters := func(step walkthrough.Step) bool {
+		isAskedThere := func(p *prediction) bool { return p.question == l.Steps[step.Index].Question }
+		return step.Lesson.ID == l.ID && (len(wrong) == 0 || slices.ContainsFunc(wrong, isAskedThere))
+	}
+	for _, d := range walkthrough.Routes() {
+		for _, section := range d.Sections {
+			for _, ex := range section.Deeper {
+				ids[ex.ID] = ids[ex.ID] || slices.ContainsFunc(section.Steps, matters)
+			}
+		}
+	}
+	return ids
 }

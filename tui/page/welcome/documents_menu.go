@@ -43,23 +43,31 @@ func (m *StartScreen) documentMenus() [2]menu {
 func (m *StartScreen) documentEntries() (entries []menuEntry) {
 	lang := m.common.Lang
 	for i, d := range walkthrough.Routes() {
-		var lines []string
-		done, next := 0, d.SectionToTake(m.course)
-		for j, s := range d.Sections {
-			isDone := s.IsDone(m.course)
-			if isDone {
+		done := 0
+		for _, s := range d.Sections {
+			if s.IsDone(m.course) {
 				done++
 			}
-			lines = append(lines, m.marked(s.Heading(lang), isDone, j == next))
 		}
 		progress := fmt.Sprintf(i18n.SectionsDone.In(lang), done, len(d.Sections))
 		entries = append(entries, menuEntry{
 			key: fmt.Sprint(i + 1), label: d.Title.In(lang), note: fmt.Sprintf(i18n.MinutesShort.In(lang), d.Minutes()),
 			description: d.Summary.In(lang) + progress, msg: page.OpenDocument{ID: d.ID},
-			preview: func(w, h int) []string { return splitIntoColumns(lines, w, h) },
+			preview: m.sectionsPreview(d, d.SectionToTake(m.course)),
 		})
 	}
 	return entries
+}
+
+// sectionsPreview lists a document's sections, and marks the finished ones and the next.
+func (m *StartScreen) sectionsPreview(d walkthrough.Document, next int) func(w, h int) []string {
+	return func(w, h int) []string {
+		var lines []string
+		for i, s := range d.Sections {
+			lines = append(lines, m.marked(s.Heading(m.common.Lang), s.IsDone(m.course), i == next))
+		}
+		return splitIntoColumns(lines, w, h)
+	}
 }
 
 // shortCourseEntry returns the entry of "Build it yourself", which opens the next lesson or else the first.

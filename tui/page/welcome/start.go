@@ -126,7 +126,7 @@ func (m *StartScreen) learnEntries(demo func(w, h int) []string) (all []menuEntr
 	if walk != nil {
 		section := walk.Document.Sections[walk.At.Section]
 		about := fmt.Sprintf(i18n.AboutResumeWalk.In(lang), section.Heading(lang))
-		preview := m.topologyPreview(walk.Document.At(walk.At).Lesson.Topology())
+		preview := m.sectionsPreview(walk.Document, walk.At.Section) // the learner's nodes no longer have the planned roles
 		all = append(all, menuEntry{"c", i18n.MenuResume.In(lang), "", about, preview, walk.Msg})
 	} else if ex != nil {
 		about := fmt.Sprintf(i18n.AboutResume.In(lang), ex.Title.In(lang))
