@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"redislab/exercises"
+	"redislab/exercises/kit"
 )
 
 // The lessons are built once, but callers may change what they get.
@@ -14,6 +15,9 @@ func TestChaptersShareNothingChangeable(t *testing.T) {
 	compare = func(path string, a, b reflect.Value) {
 		switch a.Kind() {
 		case reflect.Struct:
+			if a.Type() == reflect.TypeFor[kit.Messages]() { // its fields are private, and its methods return copies
+				return
+			}
 			for i := range a.NumField() {
 				compare(path+"."+a.Type().Field(i).Name, a.Field(i), b.Field(i))
 			}

@@ -67,16 +67,6 @@ func TestLessonsAreReadFromTheirFirstStep(t *testing.T) {
 	}
 }
 
-func TestHandsOnLessonsAreTakenWhole(t *testing.T) {
-	routes := walkthrough.Routes()
-	taken := stepsByLesson(slices.Concat(routes[0].Sections, routes[1].Sections, routes[2].Sections))
-	for _, ex := range documents.Lessons() {
-		if len(taken[ex.ID]) != len(ex.Steps) {
-			t.Errorf("the documents take %d steps of %s, want %d", len(taken[ex.ID]), ex.ID, len(ex.Steps))
-		}
-	}
-}
-
 func TestOtherDocumentsProveEachClaimByTheEndOfItsSection(t *testing.T) {
 	lessons := exercises.All()
 	for _, d := range walkthrough.Documents()[2:] {

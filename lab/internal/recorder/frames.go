@@ -2,8 +2,9 @@ package recorder
 
 import (
 	"bytes"
-	"errors"
 	"math"
+
+	"redislab/lab/say"
 )
 
 // frame is one RESP value, or a snapshot.
@@ -17,7 +18,7 @@ type frame struct {
 // maxHead has room for a reply to INFO.
 const maxHead = 32 << 10
 
-var errDamaged = errors.New("not the protocol of this link")
+var errDamaged = say.Errorf("the lab can't read this connection any further", "实验环境无法继续解读这条连接")
 
 // framer finds where the frames of a stream end. Unlike resp.Parser, which then reads them, it needn't hold a frame.
 type framer struct {

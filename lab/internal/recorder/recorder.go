@@ -112,7 +112,7 @@ func (r *Recorder) read(c *connection, h message.Header, data []byte) {
 		err = d.frames.split(data, func(f frame) { r.readFrame(&c.dialogue, h, f) })
 	}
 	if err != nil {
-		why := say.Textf("the lab can't read this connection any further", "实验环境无法继续解读这条连接")
+		why := say.Textf("%s", "%s", errDamaged)
 		*d = direction{hasBegun: true, unreadable: why}
 	}
 	if d.unreadable.En != "" {

@@ -4,12 +4,12 @@ import (
 	"bufio"
 	"bytes"
 	"context"
-	"errors"
 	"io"
 	"net"
 	"slices"
 	"strings"
 
+	"redislab/lab/say"
 	"redislab/node/resp"
 )
 
@@ -38,7 +38,7 @@ func (s session) reply(ctx context.Context, words []string) []byte {
 // route returns a node's reply unchanged. It takes the first argument for the key, and a redirect corrects that.
 func (s session) route(ctx context.Context, words []string) ([]byte, error) {
 	if slices.Contains(strings.Fields(statefulCommands), strings.ToLower(words[0])) {
-		return nil, errors.New("unsupported command")
+		return nil, say.Errorf("unsupported command", "不支持的命令")
 	}
 	master, err := s.proxy.cluster.MasterForKey(ctx, words[min(1, len(words)-1)])
 	if err != nil {
@@ -65,7 +65,7 @@ func (s session) route(ctx context.Context, words []string) ([]byte, error) {
 			return nil, err
 		}
 	}
-	return nil, errors.New("too many redirects")
+	return nil, say.Errorf("too many redirects", "重定向次数过多")
 }
 
 func (s session) send(ctx context.Context, addr string, words ...string) ([]byte, error) {
@@ -94,7 +94,7 @@ func (s session) connect(ctx context.Context, addr string) (net.Conn, error) {
 		return c, nil
 	}
 	if s.proxy.nodeAt(addr) == "" { // a script can make up a redirect
-		return nil, errors.New("not a node of this lab")
+		return nil, say.Errorf("not a node of this lab", "不是这个实验环境的节点")
 	}
 	c, err := s.proxy.cluster.Options().Dialer(ctx, "tcp", addr)
 	if err != nil {
