@@ -13,13 +13,16 @@ import (
 )
 
 var onlyLooksOrWaits = regexp.MustCompile(`^(wait|GET|STRLEN|ACL DRYRUN|CLUSTER (MYID|GETKEYSINSLOT)|` +
-	`SENTINEL GET-MASTER-ADDR-BY-NAME)( |$)`)
+	`SENTINEL GET-MASTER-ADDR-BY-NAME)( |$)|` +
+	`^(redis-cli (-c )?-p \S+ )?(cat|get|info|ping|select|zrangebyscore|cluster (info|keyslot|countkeysinslot)|` +
+	`sentinel (replicas|ckquorum|get-master-addr-by-name))( |$)`)
 
 // Why a command may be missing.
 const (
 	noTrace     = "the step shows that a restart or a resync leaves no trace of the command"
 	noCounters  = "a sentinel counts neither commands nor errors"
 	sameOutcome = "the other commands lead to the same state, if only later"
+	onlyRefused = "the command is refused and changes nothing: the step only shows the reply"
 	oneIsEnough = "either replica may move, so one of the two commands is enough"
 )
 
@@ -38,6 +41,7 @@ var whyUnchecked = map[string]string{
 	"clusterwork/half-moved/finish/3":      sameOutcome,
 	"clusterwork/migration-barrier/lend/1": oneIsEnough,
 	"living/odd-setting/reload/0":          sameOutcome,
+	"documents/follow-psync/write/1":       onlyRefused,
 	"versions/waitaof/in-memory/0":         noTrace,
 	"versions/waitaof/in-memory/1":         noTrace,
 	"versions/waitaof/on-disk/1":           noTrace,
