@@ -59,6 +59,7 @@ func numberEpochs(ctx context.Context, r *kit.Run) error {
 
 func meetAndAssignSteps() []kit.Step {
 	running := []kit.Need{expect.NoFaults, expect.Running(fiveNodes()...), clusterkit.InClusterMode}
+	meet := func(node string) kit.Cmd { return kit.At(node, "cluster meet {host:node-1} {port:node-1}") }
 	isOnline := func(node string) kit.Check { return expect.ClusterInfo(node, "cluster_state", "ok") }
 	return []kit.Step{
 		{
@@ -66,8 +67,7 @@ func meetAndAssignSteps() []kit.Step {
 			Needs:  running,
 			Answer: expect.Answer("down", expect.If(isOnline(node1), "online")),
 			Commands: []kit.Cmd{
-				kit.AtLab("for p in {port:node-2} {port:node-3} {port:node-4} {port:node-5}; " +
-					"do redis-cli -p $p cluster meet {host:node-1} {port:node-1}; done"),
+				meet(node5), meet(node4), meet(node3), meet(node2), // node-2 is last, so its handshake stays on the screen
 				kit.AtLab("wait 3s"),
 				cli(node1, "cluster info | grep -E 'state|known'"),
 			},
