@@ -78,7 +78,7 @@ func assemblySteps() []kit.Step {
 			Needs:    healthyCluster(needMembers(sixNodes()...)),
 			Look:     []kit.Cmd{cli(node2, "cluster info | grep ping")},
 			Messages: pingAndPong(node2),
-			Checks:   []kit.Check{expect.ClusterInfo(node2, "cluster_known_nodes", "6")},
+			Checks:   []kit.Check{expectPong(node2)},
 		},
 	}
 }
@@ -101,8 +101,8 @@ func sampleSlotSteps() []kit.Step {
 			Answer:   expect.Answer("no", expect.If(expectImportedValue("new"), "yes")),
 			Commands: []kit.Cmd{kit.At(node2, write), kit.At(node3, "asking"), kit.At(node3, write)},
 			Checks: []kit.Check{
-				expect.Both(expectImportedValue("new"), expect.Refused(node2, "ASK")).
-					Named("node-2 has replied ASK, and node-3 has taken the write", "node-2 回复了 ASK，node-3 接受了写入"),
+				expect.Refused(node2, "ASK"),
+				expectImportedValue("new").Named("node-3 has taken the write", "node-3 接受了写入"),
 			},
 		},
 		{
@@ -145,7 +145,7 @@ func expectAllHaveMet() kit.Check {
 					}
 				}
 			}
-			return expect.ClusterInfo(node6, "cluster_known_nodes", "6").Probe(ctx, r)
+			return probeKnownNodes(ctx, r, sixNodes())
 		})
 }
 

@@ -105,7 +105,7 @@ func pingPongSteps() []kit.Step {
 			Needs:    needs,
 			Look:     []kit.Cmd{cli(node2, "cluster nodes | grep myself")},
 			Messages: pingAndPong(node2),
-			Checks:   []kit.Check{expect.ClusterInfo(node2, "cluster_known_nodes", "6")},
+			Checks:   []kit.Check{expectPong(node2)},
 		},
 		{
 			Name:   "ping-rate",

@@ -3,7 +3,10 @@ package documents
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
+
+	"github.com/redis/go-redis/v9"
 
 	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
@@ -44,7 +47,7 @@ func monitoringSteps(master kit.Role) []kit.Step {
 				program.Each(3, program.Append(file, "sentinel monitor mymaster {host:"+id+"} {port:"+id+"} 2")),
 				program.Each(3, program.Sentinel("sentinel-$i")),
 			},
-			Checks: []kit.Check{onEverySentinel("port", "{port:"+id+"}")},
+			Checks: []kit.Check{onEverySentinel("port", "{port:"+id+"}"), onEverySentinel("num-other-sentinels", "2")},
 		},
 		{
 			Name:     "ask",
@@ -153,10 +156,14 @@ func expectSentinelsNameSuccessor(old kit.Role) kit.Check {
 func expectKeyOnNewMaster() kit.Check {
 	return expect.That("the new master has your key", "新的主节点上有你写入的键",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			master, err := expect.ReportedMaster(ctx, r, sentinel1, lab.MyMaster)
+			var addr *redis.StringSliceCmd // ReportedMaster would cite the address, but the proof is the key
+			err := r.CallSentinel(sentinel1, func(c *redis.SentinelClient) redis.Cmder {
+				addr = c.GetMasterAddrByName(ctx, lab.MyMaster)
+				return addr
+			})
 			if err != nil {
 				return "", err
 			}
-			return expectAnyKey(master).Probe(ctx, r)
+			return expectAnyKey(expect.NodeAt(r, strings.Join(addr.Val(), ":"))).Probe(ctx, r)
 		})
 }

@@ -12,7 +12,6 @@ import (
 
 // expectAllAcquainted expects every handshake to be complete. cluster_known_nodes alone also counts those under way.
 func expectAllAcquainted() kit.Check {
-	count := expect.ClusterInfo(node2, "cluster_known_nodes", fmt.Sprint(len(fiveNodes())))
 	return expect.That("all 5 nodes know each other", "5 个节点都互相认识",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			l, err := clusterkit.ReadLayout(ctx, r)
@@ -24,8 +23,19 @@ func expectAllAcquainted() kit.Check {
 					return "", r.Errorf("some nodes don't know %s yet", "还有节点不认识 %s", id)
 				}
 			}
-			return count.Probe(ctx, r)
+			return probeKnownNodes(ctx, r, fiveNodes())
 		}).In(expect.GossipWithin)
+}
+
+// probeKnownNodes fails unless each of the nodes knows as many nodes as they are.
+func probeKnownNodes(ctx context.Context, r *kit.Run, nodes []string) (seen string, err error) {
+	for _, id := range nodes {
+		seen, err = expect.ClusterInfo(id, "cluster_known_nodes", fmt.Sprint(len(nodes))).Probe(ctx, r)
+		if err != nil {
+			return r.Say("%s: %s", "%s：%s", id, seen), err
+		}
+	}
+	return seen, nil
 }
 
 // expectBorderKeyOn lists the slot's keys, because a GET could be redirected and would count as the learner's.

@@ -60,7 +60,7 @@ func pingAndPong(node string) []kit.Messages {
 }
 
 func expectThreeMasters() kit.Check {
-	return clusterkit.Expect("three masters share all the slots", "三个主节点分担所有的槽",
+	return clusterkit.ExpectGroup("three masters share all the slots", "三个主节点分担所有的槽",
 		func(r *kit.Run, l clusterkit.Layout) ([]string, error) {
 			if !l.IsCovered() {
 				return l.Masters(), r.Errorf("slots without a master: %d", "没有主节点的槽：%d 个", l.Slots(""))
@@ -70,7 +70,7 @@ func expectThreeMasters() kit.Check {
 }
 
 func expectReplicaForEach() kit.Check {
-	return clusterkit.Expect("each master has a replica", "每个主节点都有从节点",
+	return clusterkit.ExpectGroup("each master has a replica", "每个主节点都有从节点",
 		func(r *kit.Run, l clusterkit.Layout) (replicas []string, err error) {
 			for _, master := range l.Masters() {
 				if len(l.Replicas(master)) == 0 {
@@ -127,4 +127,10 @@ func needReplicaForSlotOf(key string) clusterkit.Rule {
 	return func(ctx context.Context, r *kit.Run, l clusterkit.Layout) error {
 		return clusterkit.HasReplica(l.Owner(lab.SlotOf(key)))(ctx, r, l)
 	}
+}
+
+// expectPong expects one of six members to get a PONG during the step.
+func expectPong(node string) kit.Check {
+	pong, knowsAll := expect.BusMessagesRise(node, "pong_received"), expect.ClusterInfo(node, "cluster_known_nodes", "6")
+	return expect.Both(pong, knowsAll).Named(node+" has received another PONG", node+" 又收到了 PONG")
 }

@@ -128,7 +128,8 @@ func fullResyncSteps() []kit.Step {
 			Look:     []kit.Cmd{cli(node3, "get name")},
 			Messages: []kit.Messages{kit.See(message.PSync, message.Snapshot).Of(node3)},
 			Checks: []kit.Check{
-				expect.Both(expect.Follows(node3, node1), sharesHistory(node3, node1)),
+				expect.Follows(node3, node1),
+				sharesHistory(node3, node1),
 				expect.NoKey(node3, "stray"),
 			},
 		},
@@ -179,7 +180,8 @@ func partialResyncSteps() []kit.Step {
 			Look:       []kit.Cmd{infoLines(node2, "replication", "master_replid"), infoLines(node2, "stats", "sync_")},
 			Checks: []kit.Check{
 				expect.Both(expect.Role(node2, "master"), expect.Down(node1)),
-				expect.Both(sharesHistory(node3, node2), expect.Follows(node3, node2)),
+				expect.Follows(node3, node2),
+				sharesHistory(node3, node2),
 			},
 		},
 	}

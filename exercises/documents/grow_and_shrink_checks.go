@@ -15,14 +15,22 @@ import (
 )
 
 func expectKnownToAll(node kit.Role) kit.Check {
-	return clusterkit.Expect("every member knows "+node.String(), "每个成员都认识 "+node.String(),
-		func(r *kit.Run, l clusterkit.Layout) ([]string, error) {
-			unaware := without(l.Members, l.WhoKnows(node.In(r))...)
-			if len(unaware) > 0 {
-				return nil, r.Errorf("%s does not know %s", "%s 不认识 %s", unaware[0], node)
+	return expect.That("every member knows "+node.String(), "每个成员都认识 "+node.String(),
+		func(ctx context.Context, r *kit.Run) (string, error) {
+			l, err := clusterkit.ReadLayout(ctx, r)
+			if err != nil {
+				return "", err
 			}
-			return []string{node.In(r)}, nil
-		})
+			id := node.In(r)
+			unaware := without(l.Members, l.WhoKnows(id)...)
+			if len(unaware) > 0 {
+				return "", r.Errorf("%s does not know %s", "%s 不认识 %s", unaware[0], node)
+			}
+			for _, member := range l.Members {
+				r.CiteFrom(ctx, member, r.Lab.MustNode(id).Addr(), id)
+			}
+			return strings.Join(l.Members, ", "), nil
+		}).In(expect.GossipWithin)
 }
 
 // expectMiddleRangeOwned cites the master to which redis-cli gives the odd slot.
@@ -42,7 +50,8 @@ func expectSomeSlots(node kit.Role) kit.Check {
 }
 
 func expectFewerSlots(node, before kit.Role) kit.Check {
-	return clusterkit.Expect(node.String()+" has given slots away", node.String()+" 迁出了槽",
+	name := kit.Textf("%s has given slots away (it had %s)", "%s 迁出了槽（原有 %s 个）", node.String(), before.String())
+	return clusterkit.Expect(name.En, name.Zh,
 		func(r *kit.Run, l clusterkit.Layout) ([]string, error) {
 			had, err := strconv.Atoi(before.In(r))
 			has := l.Slots(node.In(r))
@@ -86,7 +95,7 @@ func expectMoveEnded(member string) kit.Check {
 }
 
 func expectTwoReplicas(master kit.Role) kit.Check {
-	return clusterkit.Expect(master.String()+" has a second replica", master.String()+" 有了第二个从节点",
+	return clusterkit.ExpectGroup(master.String()+" has a second replica", master.String()+" 有了第二个从节点",
 		func(r *kit.Run, l clusterkit.Layout) ([]string, error) {
 			replicas := l.Replicas(master.In(r))
 			return replicas, expect.ErrorIf(r, len(replicas) < 2, "expected two replicas", "应有两个从节点")
@@ -98,7 +107,7 @@ func expectSwappedRoles() kit.Check {
 		func(r *kit.Run, l clusterkit.Layout) ([]string, error) {
 			for old := range strings.FieldsSeq(formerMastersRole().In(r)) {
 				if slices.Contains(promotedSince(r, l), l.MasterOf(old)) {
-					return []string{l.MasterOf(old), old}, nil
+					return []string{old, l.MasterOf(old)}, nil
 				}
 			}
 			return nil, r.Errorf("no swap during this step. If the replica has just lost an election, retry in a minute",

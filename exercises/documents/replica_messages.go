@@ -140,7 +140,7 @@ func expectRolesSaved(master, replica string) kit.Check {
 			if !strings.HasSuffix(line, r.Expand(" {port:"+master+"}")) {
 				return line, r.Errorf("the file of %s doesn't name %s", "%s 的配置文件里没有写 %s", replica, master)
 			}
-			return replica + "/redis.conf: " + line, nil
+			return r.Say("%s: %s; %s: none", "%s：%s；%s：无", replica, line, master), nil
 		})
 }
 

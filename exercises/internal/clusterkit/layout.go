@@ -164,7 +164,19 @@ func VictimRole(usual string, slot int) kit.Role {
 }
 
 // Expect returns a check of the layout. judge returns the nodes whose own lines of CLUSTER NODES prove it.
-func Expect(en, zh string, judge func(r *kit.Run, l Layout) (proof []string, err error)) kit.Check {
+func Expect(en, zh string, judge Judge) kit.Check {
+	return expectCiting(en, zh, judge, Layout.citeEach)
+}
+
+// ExpectGroup is like Expect for a sentence about several masters, or several replicas. They share one line of proof.
+func ExpectGroup(en, zh string, judge Judge) kit.Check {
+	return expectCiting(en, zh, judge, Layout.citeGroup)
+}
+
+// Judge decides a check, and returns the nodes that prove it.
+type Judge func(r *kit.Run, l Layout) (proof []string, err error)
+
+func expectCiting(en, zh string, judge Judge, cite func(Layout, context.Context, *kit.Run, []string)) kit.Check {
 	return expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
 		l, err := ReadLayout(ctx, r)
 		if err != nil {
@@ -172,12 +184,14 @@ func Expect(en, zh string, judge func(r *kit.Run, l Layout) (proof []string, err
 		}
 		proof, err := judge(r, l)
 		var seen []kit.Text
+		var running []string
 		for _, id := range proof {
 			if l.Runs(id) {
-				l.cite(ctx, r, id)
+				running = append(running, id)
 			}
 			seen = append(seen, l.describe(id))
 		}
+		cite(l, ctx, r, running)
 		return r.In(say.Join(seen, ", ", "，")), err
 	}).In(expect.GossipWithin)
 }

@@ -36,19 +36,22 @@ func CaughtUp(master string, replicas ...string) Action {
 // InSync expects a replica to have applied everything that a master has sent.
 func InSync(replica, master string) kit.Check {
 	return That(replica+" has caught up with "+master, replica+" 已追上 "+master, func(ctx context.Context, r *kit.Run) (string, error) {
-		sent, err := Number(ctx, r, master, "replication", "master_repl_offset")
+		ofMaster, err := Section(ctx, r, master, "replication")
 		if err != nil {
 			return "", err
 		}
-		link, err := Field(ctx, r, replica, "replication", "master_link_status")
+		info, err := Section(ctx, r, replica, "replication")
 		if err != nil {
 			return "", err
 		}
-		applied, err := Number(ctx, r, replica, "replication", "slave_repl_offset")
-		if err == nil && (link != "up" || sent != applied) {
-			err = r.Errorf("link %s, offset %d of %d", "连接 %s，偏移量 %d，主节点为 %d", link, applied, sent)
+		sent, applied, link := ofMaster["master_repl_offset"], info["slave_repl_offset"], info["master_link_status"]
+		if applied == "" {
+			return "", r.Errorf("%s isn't a replica", "%s 不是从节点", replica)
 		}
-		return fmt.Sprint("slave_repl_offset:", applied), err
+		seen := "slave_repl_offset:" + applied
+		r.Cite(ctx, seen, r.Say("%s is at %s", "%s 为 %s", master, sent))
+		isBehind := link != "up" || sent != applied
+		return seen, ErrorIf(r, isBehind, "link %s, offset %s of %s", "连接 %s，偏移量 %s，主节点为 %s", link, applied, sent)
 	}).In(SyncWithin)
 }
 

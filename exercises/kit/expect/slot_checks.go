@@ -54,9 +54,10 @@ func KnowsMaster(observer, replica, master string) kit.Check {
 				return "", err
 			}
 			if m.MasterID == "" {
-				return "", r.Errorf("%s is a master", "%s 是主节点", replica)
+				return "", r.Errorf("%s still considers %s a master", "%s 仍认为 %s 是主节点", observer, replica)
 			}
-			return r.Say("%s replicates %s", "%s 复制 %s", m.Addr, m.MasterID), ErrorIf(r, m.MasterID != master, "not %s", "不是 %s", master)
+			seen := r.Say("%s says that %s replicates %s", "%s 认为 %s 复制 %s", observer, replica, m.MasterID)
+			return seen, ErrorIf(r, m.MasterID != master, "not %s", "不是 %s", master)
 		})
 }
 

@@ -37,7 +37,7 @@ func TestClusterChecksSayWhatTheySee(t *testing.T) {
 		b.Fails(expect.SlotCount("node-1", 5462), "5461 slots")
 		b.Holds(expect.KnowsMaster("node-2", "node-5", "node-1"), "replicates node-1")
 		b.Fails(expect.KnowsMaster("node-2", "node-5", "node-3"), "not node-3")
-		b.Fails(expect.KnowsMaster("node-2", "node-1", "node-3"), "node-1 is a master")
+		b.Fails(expect.KnowsMaster("node-2", "node-1", "node-3"), "node-2 still considers node-1 a master")
 
 		published := expect.BusMessagesRise("node-1", "publish_sent")
 		b.Do(published.Begin)
