@@ -130,11 +130,12 @@ func joinOnce(list, part string) string {
 	return widget.Clip(list+", "+part, maxLineBytes)
 }
 
-// mergeNodes lists a call that got the same reply from several nodes once.
+// mergeNodes lists a call that got the same reply from several nodes once, if it means the same for each.
 func mergeNodes(proofs []Proof) (merged []Proof) {
 	var nodes [][]string
 	for _, p := range proofs {
-		same := slices.IndexFunc(merged, func(o Proof) bool { return o.Call == p.Call && o.Reply == p.Reply })
+		isSame := func(o Proof) bool { return o.Call == p.Call && o.Reply == p.Reply && o.Note == p.Note }
+		same := slices.IndexFunc(merged, isSame)
 		if same < 0 {
 			merged, nodes = append(merged, p), append(nodes, []string{p.Node})
 		} else {

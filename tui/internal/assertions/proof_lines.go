@@ -1,6 +1,8 @@
 package assertions
 
 import (
+	"strings"
+
 	"github.com/charmbracelet/x/ansi"
 
 	"redislab/tui/widget"
@@ -17,6 +19,24 @@ func (p Proof) Line(t *widget.Theme, width int) string {
 	return widget.Truncate(p.Node+" "+t.Accent.Render(call)+arrow+result, width)
 }
 
+// abridged returns a proof that is wider than width without what proves nothing: the host that all nodes share, and the
+// arguments of a call whose reply names its fields.
+func (p Proof) abridged(t *widget.Theme, width int) Proof {
+	if p.fits(t, width) {
+		return p
+	}
+	p.Reply = strings.ReplaceAll(p.Reply, "127.0.0.1", "…")
+	method, _, _ := strings.Cut(p.Call, "(")
+	if method == "Info" || method == "ConfigGet" {
+		p.Call = method + "(…)"
+	}
+	return p
+}
+
+func (p Proof) fits(t *widget.Theme, width int) bool {
+	return widget.Width(p.Node+" "+p.Call+" → "+p.result(t)) <= width
+}
+
 // maxProofLines is how many lines a proof may take.
 const maxProofLines = 3
 
@@ -26,7 +46,7 @@ func (p Proof) Lines(t *widget.Theme, width int) []string {
 	switch {
 	case p.Call == "":
 		lines = widget.WrapLines(p.fromSource(t), width)
-	case widget.Width(p.Node+" "+p.Call+" → "+p.result(t)) <= width:
+	case p.fits(t, width):
 		return []string{p.Line(t, width)}
 	default:
 		call := p.Node + " " + t.Accent.Render(shortenCall(p.Call, width-widget.Width(p.Node)-1))

@@ -59,7 +59,9 @@ func RecordOf(r kit.Result) Record {
 func mainProofOf(r kit.Result, proofs []Proof) (index int) {
 	for _, c := range r.Trace.Citations {
 		cited := proofOf(c, r, kit.En)
-		isCited := func(p Proof) bool { return p.Call == cited.Call && strings.Contains(p.Reply, cited.Reply) }
+		isCited := func(p Proof) bool {
+			return p.Call == cited.Call && strings.Contains(p.Reply, cited.Reply) && strings.Contains(p.Note, cited.Note)
+		}
 		i := slices.IndexFunc(proofs, isCited)
 		if i >= 0 && !c.Before {
 			return i
@@ -73,13 +75,15 @@ func mainProofOf(r kit.Result, proofs []Proof) (index int) {
 	return index
 }
 
-// ProofLine returns the main proof in at most width cells, and says how many others there are.
+// ProofLine returns the main proof in at most width cells. If there is room, it says how many others there are.
 func (r Record) ProofLine(t *widget.Theme, lang kit.Lang, width int) string {
-	proofs, others := r.proofs[lang], ""
-	if len(proofs) > 1 {
-		others = t.Faint.Render(fmt.Sprintf(" (/a: +%d)", len(proofs)-1))
+	proofs := r.proofs[lang]
+	line := proofs[min(r.mainProof, len(proofs)-1)].abridged(t, width).Line(t, width)
+	others := t.Faint.Render(fmt.Sprintf(" (/a: +%d)", len(proofs)-1))
+	if len(proofs) == 1 || widget.Width(line+others) > width {
+		return line
 	}
-	return proofs[min(r.mainProof, len(proofs)-1)].Line(t, width-widget.Width(others)) + others
+	return line + others
 }
 
 // recordCall prefers the lines of the reply that the check's texts mention.

@@ -1,0 +1,67 @@
+package assertions_test
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"redislab/exercises/documents"
+	"redislab/exercises/kit"
+	"redislab/lab/inproc"
+	"redislab/tui/golden"
+	"redislab/tui/internal/assertions"
+)
+
+func narrowProofLine(r kit.Result) string {
+	return assertions.RecordOf(r).ProofLine(golden.PlainTheme(), kit.En, 76)
+}
+
+func TestProofLineLeavesOutANodeWithAnEqualOldCount(t *testing.T) {
+	const count = "errorstat_MOVED:count=2"
+	old, risen := textCall(t, "node-1", count, "info", "errorstats"), textCall(t, "node-2", count, "info", "errorstats")
+	got := narrowProofLine(kit.Result{Trace: kit.Trace{
+		Calls:     []kit.Call{old, risen},
+		Citations: []kit.Citation{{Call: risen, Part: count, Meaning: kit.T("was 0", "之前为 0")}},
+	}})
+	if want := `node-2 Info("errorstats") → ` + count + " // was 0"; !strings.HasPrefix(got, want) {
+		t.Errorf("ProofLine() = %q, want %q", got, want)
+	}
+}
+
+func TestOneLineProvesTheWholeSentence(t *testing.T) {
+	wants := map[string][]string{
+		"documents/replica-messages": {
+			`slave_repl_offset:\d+ // node-1 is at \d+`,
+			`master_link_status:up // node-1`,
+			`node-3: replicaof .*; node-2: none`,
+		},
+		"documents/grow-and-shrink": {
+			`node-1,2,3 .* // 5461 \+ 5462 \+ 5461 slots`,
+			`node-4,5,6 .* // of node-\d, node-\d, node-\d`,
+			`node-1,2,3,4,5,6,7 ClusterNodes.* // node-7`,
+		},
+		"documents/cluster-messages": {`node-1,2,3,4,5 .*cluster_known_nodes:5`},
+	}
+	for _, ex := range documents.Lessons() {
+		if wants[ex.ID] == nil {
+			continue
+		}
+		inproc.Bubble(t, func(t *testing.T) {
+			report, err := kit.New(ex, inproc.Sim(), kit.Watch, kit.En).RunAll(t.Context())
+			if err != nil {
+				t.Fatal(err)
+			}
+			var lines strings.Builder
+			for _, step := range report.Steps {
+				for _, result := range step.Results {
+					lines.WriteString(narrowProofLine(result) + "\n")
+				}
+			}
+			for _, want := range wants[ex.ID] {
+				if !regexp.MustCompile(want).MatchString(lines.String()) {
+					t.Errorf("%s has no proof like %s:\n%s", ex.ID, want, &lines)
+				}
+			}
+		})
+	}
+}
