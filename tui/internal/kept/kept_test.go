@@ -199,9 +199,9 @@ func startExport(b *testing.B, ex kit.Exercise, file string) *session.Session {
 // The learner may have promoted a replica, or removed a node from the cluster.
 func TestThePlaygroundWritesToEachFinishedLab(t *testing.T) {
 	cures := map[string][]string{ // these lessons end in an outage
-		documents.SlotsAndSettingsID: {"start node-3", "wait 30s"},
+		documents.SlotsAndSettingsID: {"restart node-3", "wait 30s"},
 		documents.ArrangeID:          {"heal", "wait 30s"},
-		documents.OperateID:          {"start {val:first-victim} {val:second-victim}", "wait 30s"},
+		documents.OperateID:          {"restart {val:first-victim} {val:second-victim}", "wait 30s"},
 	}
 	for _, h := range kept.In(t.TempDir(), "inproc").All() {
 		t.Run(h.Lesson.ID, func(t *testing.T) {
