@@ -23,6 +23,7 @@ const (
 	noCounters  = "a sentinel counts neither commands nor errors"
 	sameOutcome = "the other commands lead to the same state, if only later"
 	onlyRefused = "the command is refused and changes nothing: the step only shows the reply"
+	onlyShows   = "the command only changes what the learner sees on the way to the same state"
 	oneIsEnough = "either replica may move, so one of the two commands is enough"
 )
 
@@ -41,12 +42,22 @@ var whyUnchecked = map[string]string{
 	"clusterwork/half-moved/finish/3":      sameOutcome,
 	"clusterwork/migration-barrier/lend/1": oneIsEnough,
 	"living/odd-setting/reload/0":          sameOutcome,
-	"documents/follow-psync/write/1":       onlyRefused,
 	"versions/waitaof/in-memory/0":         noTrace,
 	"versions/waitaof/in-memory/1":         noTrace,
 	"versions/waitaof/on-disk/1":           noTrace,
 	"versions/atomic-migration/finish/1":   sameOutcome,
 	"versions/atomic-migration/finish/2":   sameOutcome,
+
+	"documents/build-replicas/master-stops/2": onlyRefused,
+	"documents/follow-psync/write/1":          onlyRefused,
+	"documents/find-the-master/outage/1":      onlyRefused,
+	"documents/replica-messages/heartbeat/0":  onlyShows,
+	"documents/cluster-messages/moved/0":      onlyRefused,
+	"documents/arrange-replicas/partial/0":    onlyShows,
+	"documents/assemble-cluster/moved/1":      sameOutcome,
+	"documents/operate-cluster/behind/1":      onlyShows,
+	"documents/operate-cluster/elect/1":       onlyShows,
+	"documents/operate-cluster/proxy/0":       onlyRefused,
 }
 
 // A step must not pass while one of its commands is missing.

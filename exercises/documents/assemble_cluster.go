@@ -93,7 +93,7 @@ func sampleSlotSteps() []kit.Step {
 			Name:     "migrate",
 			Needs:    needs(needSampleSlotOn(node2), needSampleKeyWritable),
 			Commands: moveSampleKey(),
-			Checks:   []kit.Check{expectSampleKeyOnTarget()},
+			Checks:   []kit.Check{expectSampleKeyOnTarget(), expect.Fails(node2, "ASK", "GET", sampleKey)},
 		},
 		{
 			Name:     "ask",

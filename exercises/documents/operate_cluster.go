@@ -133,6 +133,7 @@ func upkeepSteps() []kit.Step {
 			},
 			Look: []kit.Cmd{cli(owner.String(), "cluster getkeysinslot "+tagSlot+" 10")},
 			Checks: []kit.Check{
+				expect.RefusedByAny("CROSSSLOT"),
 				expect.Reply(owner.String(), "3", "EXISTS", "{hot}a", "{hot}b", "{hot}c").
 					Named("one master has all 3 keys", "3 个键都在同一个主节点上"),
 			},

@@ -58,7 +58,7 @@ func syncMessageSteps() []kit.Step {
 			Commands:   []kit.Cmd{kit.AtLab("stop " + node2), kit.At(node1, "set city rome"), program.Server(node2)},
 			Look:       []kit.Cmd{kit.At(node2, "get city")},
 			Messages:   []kit.Messages{kit.See(message.PSync, message.Write).Of(node2)},
-			Checks:     []kit.Check{servesPartialResync(), expect.InSync(node2, node1)},
+			Checks:     []kit.Check{servesPartialResync(), offsetGrows(), expect.InSync(node2, node1)},
 		},
 	}
 }

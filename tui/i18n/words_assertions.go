@@ -35,7 +35,7 @@ var (
 	ReadsBus          = text("Reads packets that the lab has recorded on the cluster bus.", "读取实验环境在集群总线上记录的数据包。")
 	SourceProgram     = text("the program's calls", "程序的调用")
 	ReadsProgram      = text("Counts what the lesson's program got for its go-redis calls.", "统计课程中的程序从 go-redis 调用得到的结果。")
-	AndMoreCallsFmt   = text("%d more calls", "另有 %d 次调用")
+	AndMoreCallsFmt   = plural("%d more call", "%d more calls", "另有 %d 次调用")
 	SourceSeparator   = text(", ", "、")
 	BeforeTheStep     = text("earlier", "之前")
 	WasBeforeFmt      = text("was %s", "之前为 %s")

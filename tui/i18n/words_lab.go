@@ -69,7 +69,7 @@ var (
 	TopoSentinels        = text("sentinels", "哨兵")
 	TopoSlots            = text("slots", "槽")
 	TopoNodesAgreeFmt    = text("%d of %d nodes agree", "%d/%d 个节点看法一致")
-	TopoSettlingFmt      = text("%d of %d nodes don't serve yet", "%d/%d 个节点尚未开始服务")
+	TopoSettlingFmt      = text("%d of %d nodes don't serve yet (CLUSTERDOWN)", "%d/%d 个节点尚未开始服务（CLUSTERDOWN）")
 	TopoClusterDownFmt   = text("%d of %d nodes answer CLUSTERDOWN", "%d/%d 个节点回复 CLUSTERDOWN")
 	TopoQuorumsDifferFmt = text("quorums differ: %d to %d of %d", "quorum 不一致：%d 到 %d（共 %d）")
 	TopoQuorumTooHighFmt = text("quorum %d, sentinels %d", "quorum %d（哨兵 %d 个）")

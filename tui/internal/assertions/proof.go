@@ -31,7 +31,8 @@ func ProofsOf(r kit.Result, lang kit.Lang) []Proof {
 	proofs = withBaselines(mergeNodes(proofs), r, lang)
 	if len(proofs) > maxProofs { // a series: one call stands for all
 		last := proofs[len(proofs)-1]
-		last.Note = joinOnce(last.Note, fmt.Sprintf(i18n.AndMoreCallsFmt.In(lang), len(r.Trace.Calls)+r.Trace.Omitted-1))
+		more := len(r.Trace.Calls) + r.Trace.Omitted - 1
+		last.Note = joinOnce(last.Note, fmt.Sprintf(i18n.AndMoreCallsFmt.For(more).In(lang), more))
 		proofs = []Proof{last}
 	}
 	if source, ok := sourceProof(r, lang, len(proofs) > 0); ok {

@@ -261,7 +261,9 @@ func (l *learner) wantWholeOutcome(step kit.Step) {
 		}
 		proofs := result.Proofs(l.lang)
 		isShown := func(p assertions.Proof) bool {
-			return strings.Contains(screens, compact(result.Check)+beginning(p.Node+p.Call))
+			method, _, _ := strings.Cut(p.Call, "(")
+			follows := func(call string) bool { return strings.Contains(screens, compact(result.Check)+beginning(p.Node+call)) }
+			return follows(p.Call) || follows(method+"(…) →") // a narrow line leaves the room to the reply
 		}
 		if !slices.ContainsFunc(proofs, isShown) {
 			l.failf("check %d has none of its proofs %v", i+1, proofs)

@@ -15,6 +15,9 @@ func (m *stepModel) admit(c kit.Cmd) bool {
 	if m.isTooEarly(c) {
 		return false
 	}
+	if !m.isPassed() { // what the last line has caused comes first
+		m.writeMessages(m.heardMessages().Lines)
+	}
 	m.noteSent(c)
 	return true
 }
