@@ -112,6 +112,11 @@ func (r *electionReader) readHealth(e Event) {
 		if f = r.openElection(master); !f.hasStage(StageFail, e.Node) { // otherwise its report has arrived late
 			f.addStageOnce(StagePFail, e)
 		}
+		for _, b := range r.suspicions {
+			if !open && b.Fields["node"] == master {
+				f.SuspectedBefore = append(f.SuspectedBefore, b.Node)
+			}
+		}
 	}
 }
 

@@ -11,6 +11,9 @@ type Failover struct {
 	Master string // the name the sentinels know it by
 	Stages []Stage
 	Done   bool // a new master was announced
+
+	// SuspectedBefore has the nodes of a cluster that had lost the master while the others still reached it.
+	SuspectedBefore []string `json:"suspected_before,omitempty"`
 }
 
 // Stage is one step of a failover.

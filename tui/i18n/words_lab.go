@@ -72,7 +72,7 @@ var (
 	TopoSettlingFmt      = text("%d of %d nodes don't serve yet (CLUSTERDOWN)", "%d/%d 个节点尚未开始服务（CLUSTERDOWN）")
 	TopoClusterDownFmt   = text("%d of %d nodes answer CLUSTERDOWN", "%d/%d 个节点回复 CLUSTERDOWN")
 	TopoQuorumsDifferFmt = text("quorums differ: %d to %d of %d", "quorum 不一致：%d 到 %d（共 %d）")
-	TopoQuorumTooHighFmt = text("quorum %d, sentinels %d", "quorum %d（哨兵 %d 个）")
+	TopoQuorumTooHighFmt = text("quorum %d, sentinels %d known", "quorum %d（已知哨兵 %d 个）")
 	TopoQuorumFmt        = text("quorum %d of %d", "quorum %d（共 %d）")
 	TopoEpoch            = text("epoch", "纪元")
 	TopoConfig           = text("config", "配置")

@@ -39,12 +39,15 @@ func ElectionOf(f view.Failover, v view.View) Election {
 	s := newFailoverModel(f, v)
 	e := Election{OldMaster: s.oldMaster, NewMaster: s.newMaster, InCluster: v.IsCluster(), IsOver: wasAbandoned(s)}
 	_, _, _, e.ClientAffected = s.Outage()
-	votes, agree := map[string]int{}, []string(nil)
+	votes, agree := map[string]int{}, slices.Clone(f.SuspectedBefore)
 	for _, st := range inCausalOrder(f.Stages) {
 		b := ElectionBeat{Stage: st}
 		switch st.Name {
 		case view.StagePFail, view.StageSDown:
-			if agree = append(agree, st.Node); len(e.Beats) > 0 {
+			if !slices.Contains(agree, st.Node) {
+				agree = append(agree, st.Node)
+			}
+			if len(e.Beats) > 0 {
 				continue
 			}
 			e.Beats = append(e.Beats, ElectionBeat{Stage: view.Stage{Name: BeatSilence, Node: e.OldMaster}})

@@ -34,7 +34,7 @@ type Scene struct {
 func Draw(v view.View, t *widget.Theme, lang i18n.Lang, width, height int) []string {
 	var s Stage
 	s.AddView(v)
-	return s.Draw(Scene{View: v, isPreview: len(v.Nodes) > 0 && v.Nodes[0].State == view.StatePlanned}, t, lang, width, height)
+	return s.Draw(Scene{View: v, isPreview: isPlanned(v)}, t, lang, width, height)
 }
 
 // Draw draws a scene in at most height lines of width cells.

@@ -260,7 +260,11 @@ func (d drawer) detailLines(n view.NodeView, width int) []string {
 	}
 	offset := i18n.TopoOffset.In(d.lang) + " " + strconv.FormatInt(n.Offset, 10)
 	if n.Role == view.Replica && n.Lag >= 0 {
-		offset = justify(offset, i18n.TopoLag.In(d.lang)+" "+strconv.FormatInt(n.Lag, 10), width)
+		lag := i18n.TopoLag.In(d.lang) + " " + strconv.FormatInt(n.Lag, 10)
+		if n.Lag > 0 { // INFO has a lag too, in seconds
+			lag = firstFitting(width-widget.Width(offset)-1, lag+" B", lag+"B", lag)
+		}
+		offset = justify(offset, lag, width)
 	}
 	relation := d.replicaCountLabel(n, width)
 	switch {

@@ -28,10 +28,14 @@ type Stage struct {
 // AddView takes the next view of the lab.
 func (s *Stage) AddView(v view.View) {
 	s.traffic.add(v)
+	isFirstLive := isPlanned(s.services.previous) && !isPlanned(v)
 	s.services.add(v)
 	s.settling.add(v)
 	s.trackReshard(v) // first, because a source that gives its last slot away joins the target's shard
 	s.updateShards(v)
+	if isFirstLive {
+		s.orderShardsBySlots(v)
+	}
 	s.deepestShard = max(s.deepestShard, maxShardSize(s.shards(v)))
 }
 
@@ -64,6 +68,26 @@ func (s *Stage) updateShards(v view.View) {
 		}
 	}
 	s.updateHues()
+}
+
+func isPlanned(v view.View) bool { return len(v.Nodes) > 0 && v.Nodes[0].State == view.StatePlanned }
+
+// orderShardsBySlots puts each shard above its part of the slot bar. Restored nodes have other roles than their plan.
+func (s *Stage) orderShardsBySlots(v view.View) {
+	var bySlots []int
+	for _, owner := range v.SlotOwners() {
+		number, ok := s.shardByNode[owner.Node]
+		if ok && !slices.Contains(bySlots, number) {
+			bySlots = append(bySlots, number)
+		}
+	}
+	places := slices.Sorted(slices.Values(bySlots))
+	for id, number := range s.shardByNode {
+		i := slices.Index(bySlots, number)
+		if i >= 0 {
+			s.shardByNode[id] = places[i]
+		}
+	}
 }
 
 // updateHues gives each new shard the first colour that no other has. Shard numbers can't serve for that, since

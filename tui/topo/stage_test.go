@@ -2,6 +2,7 @@ package topo_test
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -211,5 +212,21 @@ func TestBoxesDoNotComeBack(t *testing.T) {
 		if hasBoxes := strings.Contains(picture, "╔"); hasBoxes != (i == 0) {
 			t.Errorf("view %d: boxes = %v, want them only in the first:\n%s", i, hasBoxes, picture)
 		}
+	}
+}
+
+func TestRestoredShardsStandInTheOrderOfTheirSlots(t *testing.T) {
+	var s topo.Stage
+	s.AddView(lab.Cluster(6, 0).Unassembled().View())
+	v := clusterView([]view.Slots{{First: 10000, Last: 16383}}, []view.Slots{{Last: 4999}},
+		[]view.Slots{{First: 5000, Last: 9999}})
+	for _, n := range v.Nodes {
+		for i := range n.Cluster.Members {
+			n.Cluster.Members[i].ID = n.Cluster.Members[i].NodeID
+		}
+	}
+	top, _, _ := strings.Cut(drawNext(&s, v), "\n")
+	if !regexp.MustCompile(`node-2.*node-3.*node-1`).MatchString(top) {
+		t.Errorf("top row = %s, want node-2, node-3, node-1", top)
 	}
 }

@@ -85,6 +85,11 @@ func (r *Recorder) readPacket(h message.Header, p *bus.Packet) {
 	case message.Meet:
 		delete(r.told, pair{h.From, h.To})
 		delete(r.told, pair{h.To, h.From})
+	case message.Fail: // an earlier suspicion may still be on the pair's other connection
+		last := r.told[pair{h.From, h.To}]
+		if !slices.Contains(last.suspects, p.Subject) {
+			r.told[pair{h.From, h.To}] = told{last.claim, append(last.suspects, p.Subject)}
+		}
 	case message.Ping, message.Pong:
 		r.compareWithLast(&h, p)
 	}

@@ -136,7 +136,9 @@ func busTurns() []turn {
 		{suspect, "suspicion: a → b  PING gossip: b master,fail?"},
 		{suspect, "ping: a → b  PING master, slots 0-99, epoch 0 again"},
 		{packet(decoy), "publish: a → b  PUBLISH c " + idA[:maxValueLen] + "…"},
+		{ping, "ping: a → b  PING master, slots 0-99, epoch 0 again"},
 		{fail, "fail: a → b  FAIL b"},
+		{suspect, "ping: a → b  PING master, slots 0-99, epoch 0 again"},
 		{packet(bus.Packet{Sender: idA, ConfigEpoch: 7}), "ping: a → b  PING master, slots 0-99, epoch 7"},
 	}
 }

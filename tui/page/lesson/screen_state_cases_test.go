@@ -7,7 +7,9 @@ import (
 	"time"
 
 	"redislab/lab/inproc"
+	"redislab/lab/view"
 	"redislab/node/testset"
+	"redislab/tui/lanes"
 )
 
 // inPlayground runs a test on a playground of 80×24 cells that has been writing for some seconds.
@@ -104,6 +106,23 @@ func TestSlotsWithoutAMasterLeadToTheRepair(t *testing.T) {
 			}
 			p.do("fix-slots")
 			p.do("wait 2s")
+		}
+	})
+}
+
+func TestAnEarlierSuspicionCountsInTheElection(t *testing.T) {
+	inPlayground(t, "cluster", func(t *testing.T, p *playgroundDriver) {
+		p.do("cut node-1 node-3")
+		p.passTime(6 * time.Second)
+		p.do("kill node-3")
+		p.passTime(6 * time.Second)
+		elections := view.Elections(p.lab.Events())
+		if len(elections) != 1 {
+			t.Fatalf("%d elections, want 1", len(elections))
+		}
+		first := lanes.ElectionOf(elections[0], p.m.Frame().View).Beats[1]
+		if !slices.Contains(first.SuspectedBy, "node-1") {
+			t.Errorf("at first, %v suspect the master, want node-1 among them", first.SuspectedBy)
 		}
 	})
 }

@@ -48,6 +48,8 @@ func (m *stepModel) outcomeStart() transcript.ID {
 		waited += r.Took
 	}
 	switch {
+	case st.entries.reply != 0 && st.messages.ofTurn != 0: // the messages may have pushed the reply away
+		return min(st.entries.reply, st.messages.ofTurn)
 	case st.entries.reply != 0 && waited < replyReadingTime:
 		return st.entries.reply
 	case m.log.HasUnread() && time.Since(st.effort.startedAt) < replyReadingTime: // the goal was reached beforehand
