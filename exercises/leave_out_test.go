@@ -14,7 +14,8 @@ import (
 
 var onlyLooksOrWaits = regexp.MustCompile(`^(wait|GET|STRLEN|ACL DRYRUN|CLUSTER (MYID|GETKEYSINSLOT)|` +
 	`SENTINEL GET-MASTER-ADDR-BY-NAME)( |$)|` +
-	`^(redis-cli (-c )?-p \S+ )?(cat|get|info|ping|select|zrangebyscore|cluster (info|keyslot|countkeysinslot)|` +
+	`^(redis-cli (-c )?-p \S+ )?(cat|get|config get|info|ping|select|zrangebyscore|` +
+	`cluster (info|keyslot|countkeysinslot)|` +
 	`sentinel (replicas|ckquorum|get-master-addr-by-name))( |$)`)
 
 // Why a command may be missing.
@@ -53,6 +54,7 @@ var whyUnchecked = map[string]string{
 	"documents/find-the-master/outage/1":      onlyRefused,
 	"documents/replica-messages/heartbeat/0":  onlyShows,
 	"documents/cluster-messages/moved/0":      onlyRefused,
+	"documents/arrange-replicas/detach/0":     onlyRefused,
 	"documents/arrange-replicas/partial/0":    onlyShows,
 	"documents/assemble-cluster/moved/1":      sameOutcome,
 	"documents/operate-cluster/behind/1":      onlyShows,

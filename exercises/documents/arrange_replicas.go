@@ -57,11 +57,13 @@ func detachAndSwitchSteps() []kit.Step {
 		RepairedBy(cli(node1, "set hello tree"), attach(node3, node1)).Lasting(expect.SyncWithin)
 	return []kit.Step{
 		{
-			Name:     "detach",
-			Needs:    append(psyncNeeds(node2), expect.Running(node3), expect.Needed(hasHello, noHello)),
-			Answer:   expect.Answer("gone", expect.If(hasHello, "kept")),
-			Commands: []kit.Cmd{cli(node3, "slaveof no one"), cli(node3, "get hello"), cli(node3, "set stray 1")},
-			Checks:   []kit.Check{expect.Role(node3, "master"), expect.Get(node3, "stray", "1")},
+			Name:   "detach",
+			Needs:  append(psyncNeeds(node2), expect.Running(node3), expect.Needed(hasHello, noHello)),
+			Answer: expect.Answer("gone", expect.If(hasHello, "kept")),
+			Commands: []kit.Cmd{
+				cli(node3, "set stray 1"), cli(node3, "slaveof no one"), cli(node3, "get hello"), cli(node3, "set stray 1"),
+			},
+			Checks: []kit.Check{expect.Role(node3, "master"), expect.Get(node3, "stray", "1")},
 		},
 		{
 			Name:     "switch",

@@ -47,13 +47,14 @@ func findTheSlotLesson() kit.Exercise {
 				Checks:   []kit.Check{expect.BusMessagesRise(via, "ping_sent")},
 			},
 			{
-				Name:     "jitter",
-				Roles:    roles,
-				Needs:    healthyCluster(),
-				Answer:   expect.Answer("replaced", expect.If(notSuspected, "stays").And(expect.Role(at, "master"))),
-				Commands: []kit.Cmd{kit.At(at, "debug sleep 2"), infoLines(at, "replication", "role")},
-				Look:     []kit.Cmd{kit.At(via, "config get cluster-node-timeout")},
-				Checks:   []kit.Check{expect.Both(expect.Role(at, "master"), expect.Called(at, "debug", 1))},
+				Name:   "jitter",
+				Roles:  roles,
+				Needs:  healthyCluster(),
+				Answer: expect.Answer("replaced", expect.If(notSuspected, "stays").And(expect.Role(at, "master"))),
+				Commands: []kit.Cmd{
+					kit.At(at, "config get cluster-node-timeout"), kit.At(at, "debug sleep 2"), infoLines(at, "replication", "role"),
+				},
+				Checks: []kit.Check{expect.Both(expect.Role(at, "master"), expect.Called(at, "debug", 1))},
 			},
 		},
 	}

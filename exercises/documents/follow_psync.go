@@ -99,10 +99,13 @@ func psyncArgumentSteps() []kit.Step {
 			},
 		},
 		{
-			Name:     "run-id",
-			Needs:    restartNeeds(),
-			Commands: []kit.Cmd{kit.AtLab("stop " + node2), program.Server(node2), infoLines(node1, "server", "run_id")},
-			Look:     []kit.Cmd{infoLines(node2, "server", "run_id"), infoLines(node1, "replication", "master_replid")},
+			Name:  "run-id",
+			Needs: restartNeeds(),
+			Commands: []kit.Cmd{
+				infoLines(node2, "server", "run_id"), kit.AtLab("stop " + node2), program.Server(node2),
+				infoLines(node2, "server", "run_id"), infoLines(node1, "server", "run_id"),
+			},
+			Look:     []kit.Cmd{infoLines(node1, "replication", "master_replid")},
 			Messages: []kit.Messages{kit.See(message.PSync).Of(node2)},
 			Checks:   []kit.Check{hasNewRunID(node2), expect.Follows(node2, node1), sharesHistory(node2, node1)},
 		},

@@ -44,7 +44,7 @@ func rackSteps() []kit.Step {
 			Name:     "suspect",
 			Needs:    needs(link, expect.Running(node3), shard),
 			Answer:   expect.Answer("yes", expect.If(staysReplica, "no")),
-			Commands: []kit.Cmd{link.command()},
+			Commands: []kit.Cmd{link.command(), kit.AtLab("wait 6s"), cli(node1, "cluster info | grep fail")},
 			Look:     []kit.Cmd{cli(node1, "cluster nodes | grep fail")},
 			Messages: []kit.Messages{kit.See(message.Suspicion).From(node1).First(1)},
 			Checks:   []kit.Check{expectHealth(node1, node3, lab.HealthPFail), staysTrusted},

@@ -23,7 +23,8 @@ func replicaMessagesLesson() kit.Exercise {
 			return replkit.With(lab.OneToMany(2).With(lab.Set("repl-diskless-sync", "no")), replkit.NoReplPings())
 		},
 		Begin: expect.Sequence(
-			program.Unstarted("replicaof", node2, node3),
+			program.Unstarted("replicaof", node1, node2, node3), // so that node-1 has never had a replica
+			func(ctx context.Context, r *kit.Run) error { return r.Lab.MustNode(node1).Restart(ctx) },
 			kit.Lines(kit.At(node1, "set name king")),
 		),
 		Steps: slices.Concat(syncMessageSteps(), linkMessageSteps(), []kit.Step{failoverByHandStep()}),
