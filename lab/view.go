@@ -34,7 +34,8 @@ func (l *Lab) lastView() View {
 	v := View{Seq: l.events.LastSeq(), At: l.Clock().Now(), Faults: l.Faults(), Endpoint: l.endpoint.View()}
 	nodes, byAddr := l.Nodes(), l.addresses.NodeIDs()
 	v.Nodes = lists.Map(nodes, func(n *Node) NodeView { return l.nodeView(n, byAddr) })
-	v.Redirects, v.Clients, v.Loads = l.redirects.Recent(v.At, byAddr), l.observers.views(v, byAddr), l.observers.loadStatus(v.At)
+	v.Redirects = l.redirects.Recent(v.At, byAddr)
+	v.Clients, v.Loads = l.observers.views(v, byAddr), l.observers.loadStatus(v.At)
 	v.Proxy = l.proxyView()
 	v.Derive(l.Events())
 	v.Islands = l.poller.Islands(v)

@@ -56,8 +56,9 @@ func assemblySteps() []kit.Step {
 			Checks:   []kit.Check{expectAllHaveMet()},
 		},
 		{
-			Name:  "addslots",
-			Needs: slices.Concat(running, clusterkit.Needs(needMembers(sixNodes()...))),
+			Name:       "addslots",
+			ResumeNeed: slotsAreNotHalfAssigned,
+			Needs:      slices.Concat(running, clusterkit.Needs(needMembers(sixNodes()...))),
 			Commands: []kit.Cmd{
 				cli(node1, "cluster addslotsrange 0 5461"),
 				cli(node2, "cluster addslotsrange 5462 10922"),

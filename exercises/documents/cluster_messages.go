@@ -79,8 +79,9 @@ func meetAndAssignSteps() []kit.Step {
 			Checks: []kit.Check{expectAllAcquainted()},
 		},
 		{
-			Name:  "assign",
-			Needs: slices.Concat(running, clusterkit.Needs(needMembers(fiveNodes()...), needPlannedMasters)),
+			Name:       "assign",
+			ResumeNeed: slotsAreNotHalfAssigned,
+			Needs:      slices.Concat(running, clusterkit.Needs(needMembers(fiveNodes()...), needPlannedMasters)),
 			Commands: []kit.Cmd{
 				kit.At(node1, "cluster addslotsrange 0 5460"),
 				kit.At(node2, "cluster addslotsrange 5461 10922"),

@@ -8,6 +8,7 @@ import (
 	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
+	"redislab/lab"
 )
 
 // shardCount is how many masters both documents create.
@@ -108,4 +109,18 @@ func needEmptied(leaver kit.Role) clusterkit.Rule {
 		return kit.Unmetf("%s still has slots, so it can't leave", "%s 还持有槽，不能离开", id).
 			RepairedBy(program.Reshard(l.Slots(id), id, without(l.Masters(), id)[0]))
 	}
+}
+
+// slotsAreNotHalfAssigned is a ResumeNeed, since a node refuses the same ADDSLOTS a second time.
+func slotsAreNotHalfAssigned(ctx context.Context, r *kit.Run) error {
+	assigned := 0
+	for _, owner := range r.View(ctx).SlotOwners() {
+		for _, slots := range owner.Slots {
+			assigned += slots.Last - slots.First + 1
+		}
+	}
+	if assigned == 0 || assigned == lab.SlotCount {
+		return nil
+	}
+	return kit.Unmetf("only some of the slots are assigned", "只分配了一部分槽")
 }

@@ -15,8 +15,8 @@ var (
 		"上次的实验没有保存，其中的键已丢失。这些是新节点。")
 	NodesRetaken = text("This step can't resume halfway, so you're back at its start. /r undoes that.",
 		"这一步无法从中途继续，已回到它开始时。按 /r 可以撤销。")
-	NodesRetakenWhy = text("A restart would change this step's result. The nodes and keys that you left stay saved.",
-		"重启会改变这一步的结果。你离开时的节点和键仍然保存着。")
+	NodesRetakenWhy = text("Resuming could change this step's result. The nodes and keys that you left stay saved.",
+		"从中途继续可能改变这一步的结果。你离开时的节点和键另有存档。")
 	NodesUndoHint  = text(" Press /r to undo.", "按 /r 可以撤销。")
 	NodesRestarted = text("A restart resets connections, counters and cached scripts. TTLs keep running.",
 		"重启会重置连接、计数器和脚本缓存。TTL 照常计时。")

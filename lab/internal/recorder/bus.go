@@ -7,6 +7,7 @@ import (
 	"hash/crc32"
 	"slices"
 	"strings"
+	"time"
 
 	"redislab/lab/message"
 	"redislab/lab/say"
@@ -63,6 +64,17 @@ type told struct {
 	suspects []string // cluster IDs
 }
 
+// verdict is a node's latest FAIL.
+type verdict struct {
+	subject string
+	at      time.Time
+}
+
+// outdates reports whether a suspicion is no news any more. It may have been under way on another connection.
+func (v verdict) outdates(suspect string, now time.Time) bool {
+	return v.subject == suspect && now.Sub(v.at) < time.Second
+}
+
 // claim is what a packet's header says about the sender's place in the cluster.
 type claim struct {
 	sender, master string
@@ -85,11 +97,8 @@ func (r *Recorder) readPacket(h message.Header, p *bus.Packet) {
 	case message.Meet:
 		delete(r.told, pair{h.From, h.To})
 		delete(r.told, pair{h.To, h.From})
-	case message.Fail: // an earlier suspicion may still be on the pair's other connection
-		last := r.told[pair{h.From, h.To}]
-		if !slices.Contains(last.suspects, p.Subject) {
-			r.told[pair{h.From, h.To}] = told{last.claim, append(last.suspects, p.Subject)}
-		}
+	case message.Fail:
+		r.verdicts[h.From] = verdict{p.Subject, h.At}
 	case message.Ping, message.Pong:
 		r.compareWithLast(&h, p)
 	}
@@ -123,7 +132,7 @@ func (r *Recorder) compareWithLast(h *message.Header, p *bus.Packet) {
 	h.IsRepeat = now.claim == last.claim
 	for _, g := range suspectsIn(p) { // every packet names all of the sender's suspects
 		now.suspects = append(now.suspects, g.ID)
-		if !slices.Contains(last.suspects, g.ID) {
+		if !slices.Contains(last.suspects, g.ID) && !r.verdicts[h.From].outdates(g.ID, h.At) {
 			h.Kind, h.IsRepeat = message.Suspicion, false
 		}
 	}

@@ -23,9 +23,12 @@ type Recorder struct {
 	listeners []message.Listener
 	names     names
 	told      map[pair]told
+	verdicts  map[string]verdict // by sender
 }
 
-func newRecorder() *Recorder { return &Recorder{names: names{}, told: map[pair]told{}} }
+func newRecorder() *Recorder {
+	return &Recorder{names: names{}, told: map[pair]told{}, verdicts: map[string]verdict{}}
+}
 
 // FromStart returns a recorder of all links. No node may have connected to another yet: only the first byte of a
 // connection tells a command from a value that looks like one.

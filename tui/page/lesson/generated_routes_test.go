@@ -177,7 +177,8 @@ func (w *wanderer) makeMistake() {
 		slices.Reverse(cmds)
 		w.typeLines(cmds...)
 	case 4: // as the first document does with its sentinels
-		w.typeLines(w.replaced(w.session.Expand("{port:node-1}"), w.session.Expand("{port:node-2}"), "replicas 1", "replicas 0")...)
+		right, wrong := w.session.Expand("{port:node-1}"), w.session.Expand("{port:node-2}")
+		w.typeLines(w.replaced(right, wrong, "replicas 1", "replicas 0")...)
 	case 5:
 		released := []string{documents.ReplicasID, documents.SentinelsID, documents.ClusterID, documents.ResizeID}
 		w.losesValues = slices.Contains(released, w.ex.ID)
