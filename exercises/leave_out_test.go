@@ -56,9 +56,7 @@ var whyUnchecked = map[string]string{
 	"documents/cluster-messages/moved/0":      onlyRefused,
 	"documents/arrange-replicas/detach/0":     onlyRefused,
 	"documents/arrange-replicas/partial/0":    onlyShows,
-	"documents/assemble-cluster/moved/1":      sameOutcome,
 	"documents/operate-cluster/behind/1":      onlyShows,
-	"documents/operate-cluster/elect/1":       onlyShows,
 	"documents/operate-cluster/proxy/0":       onlyRefused,
 }
 

@@ -112,7 +112,7 @@ func sampleSlotSteps() []kit.Step {
 			Commands: []kit.Cmd{
 				setSampleSlot(node3, "node", node3), setSampleSlot(node2, "node", node3), cli(node2, "get "+sampleKey),
 			},
-			Checks: []kit.Check{expect.HasSlot(node3, sampleSlot), expect.RefusedByAny("MOVED")},
+			Checks: []kit.Check{expectHandedOver(node3, sampleSlot), expect.RefusedByAny("MOVED")},
 		},
 	}
 }

@@ -140,7 +140,7 @@ func borderSlotSteps() []kit.Step {
 				kit.At(node3, get),
 			},
 			Messages: []kit.Messages{kit.See(message.Ping, message.Pong).From(node2).To(node1)},
-			Checks:   []kit.Check{expect.HasSlot(node2, borderSlot).In(expect.GossipWithin)},
+			Checks:   []kit.Check{expectHandedOver(node2, borderSlot)},
 		},
 	}
 }

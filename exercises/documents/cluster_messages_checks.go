@@ -3,6 +3,7 @@ package documents
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"redislab/exercises/internal/clusterkit"
@@ -91,4 +92,13 @@ func expectReadAfterReadOnly(replica, key string) kit.Check {
 func othersHavePublication(ctx context.Context, r *kit.Run) (bool, error) {
 	sent, err := expect.BusMessages(ctx, r, node1, "publish_sent")
 	return sent >= int64(len(fiveNodes())-1), err
+}
+
+// expectHandedOver expects a slot on its target. The source keeps its mark until it is told too.
+func expectHandedOver(target string, slot int) kit.Check {
+	isClosed := clusterkit.Expect("the slot is closed", "槽已关闭", func(r *kit.Run, l clusterkit.Layout) ([]string, error) {
+		isOpen := slices.Contains(l.OpenSlots(), slot)
+		return nil, expect.ErrorIf(r, isOpen, "a node still marks the slot as moving", "还有节点把这个槽标记为迁移中")
+	})
+	return expect.Both(expect.HasSlot(target, slot), isClosed)
 }

@@ -111,7 +111,7 @@ func rankSteps() []kit.Step {
 			Messages: []kit.Messages{kit.See(message.VoteRequest, message.Vote)},
 			Checks: []kit.Check{
 				expect.OneIsMaster(node5, node7).In(clusterkit.ElectionTimeout),
-				expect.ClusterInfo(node2, "cluster_state", "ok"),
+				expect.Both(expect.ClusterInfo(node2, "cluster_state", "ok"), link.expectHealed()),
 			},
 		},
 	}

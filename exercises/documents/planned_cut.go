@@ -81,3 +81,9 @@ func (c plannedCut) untilMade(need kit.Need) kit.Need {
 		return need(ctx, r)
 	}
 }
+
+func (c plannedCut) expectHealed() kit.Check {
+	return expect.That("the cut is healed", "链路已恢复", func(_ context.Context, r *kit.Run) (string, error) {
+		return "", expect.ErrorIf(r, c.isMade(r), "the link is still cut: send heal", "链路仍然断着：请发送 heal")
+	})
+}

@@ -60,6 +60,7 @@ type learner struct {
 	stepScreens []string // what the transcript has shown in this step
 	turnedPages []string
 	usedOwn     bool // client, in this step
+	usedPrompt  bool // although they prefer that client
 }
 
 func startLearner(t *testing.T, ex kit.Exercise, walk *page.Walk, h habits, b lab.Backend) *learner {
@@ -137,7 +138,7 @@ func (l *learner) failf(format string, args ...any) {
 func (l *learner) finish() {
 	const glance, maxStepTime = 500 * time.Millisecond, 20 * time.Minute
 	for index := range l.ex.Steps {
-		l.stepScreens, l.usedOwn = nil, false
+		l.stepScreens, l.usedOwn, l.usedPrompt = nil, false, false
 		for deadline := time.Now().Add(maxStepTime); !l.act(); l.watch(glance) {
 			if time.Now().After(deadline) {
 				l.failf("the step doesn't end")
@@ -205,11 +206,19 @@ func (l *learner) sendLine() {
 	}
 }
 
+var (
+	labOnlyPattern = regexp.MustCompile(`>>|^(write|wait|cut|partition|heal)\b`)
+	// tracelessPattern matches reads that no node counts, or that the lab sends too.
+	tracelessPattern = regexp.MustCompile(`^cat |^@sentinel| (info|ping|sentinel [a-z-]+)( |$)| \| grep `)
+)
+
 // sendElsewhere sends a line past the page, and waits until the page has noticed.
 func (l *learner) sendElsewhere(c kit.Cmd) {
 	before, ctx := len(l.m.OpenLines()), l.t.Context()
-	needsLab := strings.Contains(c.Line, ">>") || strings.HasPrefix(c.Line, "write ")
-	if needsLab || !l.session.Step().Solvable() { // a line that only looks leaves no trace
+	isImpliedByGoal := before == 1 && l.usedOwn && !l.usedPrompt
+	goesUnseen := tracelessPattern.MatchString(c.Input()) && !isImpliedByGoal || !l.session.Step().Solvable()
+	if goesUnseen || labOnlyPattern.MatchString(c.Line) {
+		l.usedPrompt = true
 		l.press("enter")
 		return
 	}

@@ -155,5 +155,6 @@ func (m *stepModel) reopenUndoneLines() {
 func (m *stepModel) hasTakenOtherRoute() bool {
 	offer := m.state().offer
 	isAllSent := !slices.ContainsFunc(offer.lines.open(), func(l stepLine) bool { return !l.wasEarly })
-	return !m.onlyLooks() && (isAllSent || offer.detourAt == offer.lines.doneCount() || m.solutionHidden())
+	worksElsewhere := offer.sentCount == 0 // their reads may leave no trace
+	return !m.onlyLooks() && (isAllSent || worksElsewhere || offer.detourAt == offer.lines.doneCount() || m.solutionHidden())
 }
