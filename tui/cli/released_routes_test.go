@@ -37,7 +37,7 @@ var routeStops = []routeStop{
 	{"4-replica-protocol", "2", "1", false},
 	{"5-arrange-replicas", "4.2.1.1", "4.1", false},
 
-	{"1-inside-a-cluster", "4.2.3", "1 2.1 2.2 2.3 2.4 3.1 3.2 3.3 4.1 4.2 4.2.1 4.2.2", false},
+	{"1-inside-a-cluster", "4.2.3", "1 2.1 2.2 2.3 2.4 3.1 3.2 3.3 4.1 4.2 4.2.1 4.2.2", true},
 	{"2-grown-cluster", "5.2", "1 2 3.1 3.2 3.3 3.4 3.5 4 5.1", true},
 	{"3-sentinels-at-work", "7", "1 2 3 4 5 6", false},
 	{"3-several-masters", "8", "1 2 3 4 5 6 7", false},
@@ -81,7 +81,11 @@ func TestReleasedSectionsStayPassed(t *testing.T) {
 
 // pressContinue chooses Continue on the start screen, and returns the lab and the number of the section that open.
 func pressContinue(t *testing.T, folder string) (l *lab.Lab, section string) {
-	l, status := continueWalkthrough(t, releasedRoutes+folder, []cue{{"Continue", "c"}})
+	cues := []cue{{"Continue", "c"}}
+	if folder == "1-inside-a-cluster" { // these sections now use the learner's own cluster, so the lab asks first
+		cues = append(cues, cue{"You left your nodes", "1"})
+	}
+	l, status := continueWalkthrough(t, releasedRoutes+folder, cues)
 	if status.Section == nil {
 		t.Fatalf("Continue leads to %q, want a main route", status.Lesson.ID)
 	}

@@ -156,5 +156,6 @@ func (m *stepModel) hasTakenOtherRoute() bool {
 	offer := m.state().offer
 	isAllSent := !slices.ContainsFunc(offer.lines.open(), func(l stepLine) bool { return !l.wasEarly })
 	worksElsewhere := offer.sentCount == 0 // their reads may leave no trace
-	return !m.onlyLooks() && (isAllSent || worksElsewhere || offer.detourAt == offer.lines.doneCount() || m.solutionHidden())
+	isOnDetour := offer.detourAt == offer.lines.doneCount()
+	return !m.onlyLooks() && (isAllSent || worksElsewhere || isOnDetour || m.solutionHidden())
 }
