@@ -50,7 +50,9 @@ func TestShutdownWaitsForReplicas(t *testing.T) {
 	script := compatCase{script: `
 		set a 1
 		> shutdown nosave
+		blocked 1
 		c| > shutdown nosave now
+		blocked 2
 		b| config get hz
 		b| shutdown abort save
 		b| shutdown abort
