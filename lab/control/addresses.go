@@ -3,12 +3,12 @@ package control
 import (
 	"net"
 	"net/netip"
-	"net/url"
 	"path/filepath"
 	"strconv"
-	"strings"
 
 	"redislab/lab"
+	"redislab/lab/internal/gateway"
+	"redislab/lab/internal/lists"
 )
 
 // Info is what a program needs to use the lab.
@@ -41,44 +41,28 @@ func (s *Server) Info() Info { return s.infoFor(lab.ClientEnd) }
 func (s *Server) infoFor(client string) Info {
 	l := s.lab
 	info := Info{URL: s.URL(), Topology: l.Topology().Name, Backend: l.Backend().Name(), Speed: l.Speed(), Client: client, Sentinels: []Node{}}
-	first := url.URL{Scheme: "redis"}
-	for _, n := range l.Nodes() {
-		spec, at := n.Spec(), s.addressOf(n, client)
-		if len(spec.Watches) > 0 && info.MasterName == "" {
-			info.MasterName = spec.Watches[0].Name
-		}
-		if spec.Sentinel {
+	nodes, addrs, endpoint := l.Nodes(), map[string]string{}, ""
+	for _, n := range nodes {
+		at := s.addressOf(n, client)
+		addrs[n.ID()] = at.Addr
+		if n.Spec().Sentinel {
 			info.Sentinels = append(info.Sentinels, at)
-			continue
-		}
-		if info.Nodes = append(info.Nodes, at); first.Host == "" && spec.Follows == "" {
-			first.Host, info.Password = at.Addr, spec.Password()
+		} else {
+			info.Nodes = append(info.Nodes, at)
 		}
 	}
 	if addr := l.EndpointAddr(); addr != "" {
 		at := s.addressFor("endpoint", addr, client)
-		info.Endpoint, first.Host = &at, at.Addr
-	}
-	if info.Password != "" {
-		first.User = url.UserPassword("default", info.Password) // redis-cli would send an empty name as it is
+		info.Endpoint, endpoint = &at, at.Addr
 	}
 	if l.TLSConfig() != nil {
-		first.Scheme, info.CAFile = "rediss", filepath.Join(l.Dir(), lab.CAFile)
+		info.CAFile = filepath.Join(l.Dir(), lab.CAFile)
 	}
-	info.Env = map[string]string{
-		"REDISLAB_URL": info.URL, "REDISLAB_SPEED": strconv.FormatFloat(info.Speed, 'g', -1, 64), "REDIS_URL": first.String(), "REDIS_NODES": joinAddrs(info.Nodes),
-	}
-	for i, value := range []string{joinAddrs(info.Sentinels), info.MasterName, info.Password, info.CAFile} {
-		if value != "" {
-			info.Env[optionalVariables()[i]] = value
-		}
-	}
+	addrOf := func(id string) string { return addrs[id] }
+	all := gateway.Describe(lists.Map(nodes, (*lab.Node).Spec), addrOf, endpoint, info.CAFile)
+	info.MasterName, info.Password, info.Env = all.MasterName, all.Password, all.Variables()
+	info.Env["REDISLAB_URL"], info.Env["REDISLAB_SPEED"] = info.URL, strconv.FormatFloat(info.Speed, 'g', -1, 64)
 	return info
-}
-
-// optionalVariables names the variables that only some labs set.
-func optionalVariables() []string {
-	return []string{"REDIS_SENTINELS", "REDIS_MASTER_NAME", "REDIS_PASSWORD", "REDIS_CA_FILE"}
 }
 
 // addressOf returns where a client finds a node: at its gateway if it has one, otherwise at the node itself.
@@ -102,12 +86,4 @@ func (s *Server) addressFor(id, addr, client string) Node {
 	}
 	at.Addr = net.JoinHostPort(at.Host, strconv.Itoa(at.Port))
 	return at
-}
-
-func joinAddrs(nodes []Node) string {
-	addrs := make([]string, len(nodes))
-	for i, n := range nodes {
-		addrs[i] = n.Addr
-	}
-	return strings.Join(addrs, ",")
 }

@@ -102,11 +102,10 @@ func (p Program) waitForTree(ctx context.Context, tree *processTree) error {
 
 // environ returns the environment of a program. It drops variables that describe another deployment, and keeps the secret from HTTP proxies.
 func (s *Server) environ() []string {
-	hasProxy := false
-	env := slices.DeleteFunc(os.Environ(), func(entry string) bool {
+	env := gateway.Environ(s.Info().Env)
+	hasProxy := slices.ContainsFunc(env, func(entry string) bool {
 		name, value, _ := strings.Cut(entry, "=")
-		hasProxy = hasProxy || value != "" && (strings.EqualFold(name, "http_proxy") || strings.EqualFold(name, "all_proxy"))
-		return slices.Contains(optionalVariables(), name)
+		return value != "" && (strings.EqualFold(name, "http_proxy") || strings.EqualFold(name, "all_proxy"))
 	})
 	if hasProxy {
 		hosts := strings.Trim(os.Getenv("no_proxy")+","+os.Getenv("NO_PROXY"), ",")
@@ -115,9 +114,6 @@ func (s *Server) environ() []string {
 			hosts = strings.TrimPrefix(hosts+","+own, ",")
 			env = append(env, "no_proxy="+hosts, "NO_PROXY="+hosts)
 		}
-	}
-	for name, value := range s.Info().Env {
-		env = append(env, name+"="+value)
 	}
 	return env
 }
