@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"slices"
 	"time"
+
+	"redislab/node/resp"
 )
 
 // Action is what happens at one command. Its functions run beside the client, whose deadlines still apply. The zero
@@ -12,9 +14,24 @@ type Action struct {
 	// Before runs when the earlier commands have left. The command and all behind it wait until Before returns.
 	Before func()
 
+	// Stalls makes the client's Write wait for Before, so that no timeout runs meanwhile.
+	Stalls bool
+
 	// After runs when the node has answered the command. The client gets neither that reply nor a later one, and the
 	// node gets no later command.
 	After func()
+
+	// AtReply decides what happens to the reply, unless After has. It has the duties of an [Observer]'s functions.
+	AtReply func(resp.Value) ReplyAction
+}
+
+// ReplyAction is what happens when a reply arrives. The zero value lets the reply pass.
+type ReplyAction struct {
+	// Instead runs beside the client, which gets neither this reply nor a later one.
+	Instead func()
+
+	// Pause runs in the client's Read, which has got the reply and returns it afterwards.
+	Pause func()
 }
 
 // Actor chooses the action for each command. It runs in the client's Write, so the client stands still while it waits.
@@ -43,12 +60,23 @@ func (c *Conn) holdForActions(requests []request) bool {
 			requests[i].action = c.actor(r.command)
 		}
 	}
+	isHeld, mustForward := c.addToBacklog(requests)
+	stalls := slices.ContainsFunc(requests, func(r request) bool { return r.action.Stalls })
+	if mustForward && stalls {
+		c.forwardBacklog()
+	} else if mustForward {
+		go c.forwardBacklog()
+	}
+	return isHeld
+}
+
+func (c *Conn) addToBacklog(requests []request) (isHeld, mustForward bool) {
 	hasAction := func(r request) bool { return r.action.Before != nil || r.action.After != nil }
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	b := &c.backlog
 	if !b.isForwarding && !b.dropsRest && !slices.ContainsFunc(requests, hasAction) {
-		return false
+		return false, false
 	}
 	for _, r := range requests {
 		r.bytes = bytes.Clone(r.bytes)
@@ -58,11 +86,8 @@ func (c *Conn) holdForActions(requests []request) bool {
 		b.requests = append(b.requests, r)
 		b.dropsRest = b.dropsRest || r.action.After != nil
 	}
-	if !b.isForwarding {
-		b.isForwarding = true
-		go c.forwardBacklog()
-	}
-	return true
+	mustForward, b.isForwarding = !b.isForwarding, true
+	return true, mustForward
 }
 
 // forwardBacklog ignores the errors of its writes. The client notices a broken connection when it reads.

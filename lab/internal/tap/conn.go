@@ -22,6 +22,7 @@ type Conn struct {
 	hasDeadline atomic.Bool
 	isClosed    atomic.Bool
 	isBroken    atomic.Bool
+	isReading   atomic.Bool
 	actor       Actor
 
 	mu       sync.Mutex
@@ -89,6 +90,8 @@ func (c *Conn) send(p []byte, requests ...request) (int, error) {
 }
 
 func (c *Conn) Read(p []byte) (n int, err error) {
+	var pauses []func()
+	c.isReading.Store(true)
 	for n == 0 && err == nil && len(p) > 0 { // an action may withhold all that was read
 		if c.hasDeadline.Load() || c.isNodeSide {
 			n, err = c.Conn.Read(p)
@@ -98,13 +101,17 @@ func (c *Conn) Read(p []byte) (n int, err error) {
 		if c.isBroken.Load() {
 			n, err = 0, io.EOF
 		}
-		n = c.noteRead(p[:n], err)
+		n, pauses = c.noteRead(p[:n], err)
+	}
+	c.isReading.Store(false)
+	for _, pause := range pauses {
+		pause()
 	}
 	return n, err
 }
 
 // noteRead records the result of a read, and returns how many of its bytes the reader gets.
-func (c *Conn) noteRead(p []byte, err error) int {
+func (c *Conn) noteRead(p []byte, err error) (n int, pauses []func()) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	d, n := &c.dialogue, len(p)
@@ -121,8 +128,22 @@ func (c *Conn) noteRead(p []byte, err error) int {
 	if err != nil && !errors.Is(err, os.ErrDeadlineExceeded) {
 		d.end(!c.isNodeSide)
 	}
-	return n
+	pauses, d.pauses = d.pauses, nil
+	return n, pauses
 }
+
+// Unanswered returns the oldest command whose reply the client may still get.
+func (c *Conn) Unanswered() (Command, bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if len(c.dialogue.pending) == 0 || c.dialogue.isMuted || c.isBroken.Load() {
+		return Command{}, false
+	}
+	return c.dialogue.pending[0].Command, true
+}
+
+// IsReading reports whether the owner is in a call of Read.
+func (c *Conn) IsReading() bool { return c.isReading.Load() }
 
 // Close closes the connection. As with TCP, requests that are under way still arrive.
 func (c *Conn) Close() error {

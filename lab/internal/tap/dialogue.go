@@ -15,6 +15,7 @@ type dialogue struct {
 	reader            resp.Reader
 	parser            resp.Parser
 	pending           []pendingCommand
+	pauses            []func() // for the read that is under way
 
 	hasSubscribed bool
 	isUnreadable  bool
@@ -33,7 +34,7 @@ type request struct {
 type pendingCommand struct {
 	Command
 	replied []func(resp.Value)
-	after   func()
+	action  Action
 }
 
 // tlsHandshake is the first byte that a TLS client sends.
@@ -73,7 +74,7 @@ func (d *dialogue) noteSent(requests []request) (delay time.Duration) {
 			continue
 		}
 		d.hasSubscribed = d.hasSubscribed || r.command.IsSubscription()
-		sent := pendingCommand{Command: r.command, after: r.action.After}
+		sent := pendingCommand{Command: r.command, action: r.action}
 		for _, o := range d.observers {
 			if o.Sent != nil {
 				sent.replied = append(sent.replied, o.Sent(r.command))
@@ -138,10 +139,17 @@ func (d *dialogue) noteValue(v resp.Value) {
 func (d *dialogue) noteReply(v resp.Value) {
 	command := d.pending[0]
 	d.pending = d.pending[1:]
-	if command.after != nil {
+	action := ReplyAction{Instead: command.action.After}
+	if action.Instead == nil && command.action.AtReply != nil {
+		action = command.action.AtReply(v)
+	}
+	if action.Instead != nil {
 		d.isMuted = true
-		go command.after()
+		go action.Instead()
 		return
+	}
+	if action.Pause != nil {
+		d.pauses = append(d.pauses, action.Pause)
 	}
 	for _, replied := range command.replied {
 		if replied != nil {
