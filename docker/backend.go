@@ -51,6 +51,13 @@ func Open(ctx context.Context, opts ...Option) (*Backend, error) {
 	return openBackend(ctx, s)
 }
 
+// Opener returns a function that calls [Open], for a sweep in containers:
+//
+//	inproc.Sweep(t, lab.Single(), body, sweep.InRealTime(docker.Opener(t.Context(), docker.Image("redis:8"))))
+func Opener(ctx context.Context, opts ...Option) func() (*Backend, error) {
+	return func() (*Backend, error) { return Open(ctx, opts...) }
+}
+
 func openBackend(ctx context.Context, s settings) (*Backend, error) {
 	engine, endpoint, err := openEngine(ctx, s.usesContext)
 	if err != nil {

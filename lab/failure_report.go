@@ -33,7 +33,8 @@ func (l *Lab) logFailure(t testing.TB, clientLog []string, isSearch bool) {
 	}
 	v := l.freshView()
 	causes := append(l.missingDialerHint(clientLog), whyNoSuccessor(v)...)
-	lines := slices.Concat(story.Short(l.storyLines(), s.began), causes[:min(len(causes), maxReportCauses)])
+	short := story.Short(l.storyLines(), s.began, story.SweepFault(l.Events()))
+	lines := slices.Concat(short, causes[:min(len(causes), maxReportCauses)])
 	hint := "what happened (" + logsEnvVar + "=1 adds logs and data):"
 	if wantsLogs {
 		hint, lines = "what happened:", append(lines, l.failureReport(clientLog))
@@ -82,7 +83,10 @@ func (l *Lab) missingDialerHint(clientLog []string) []string {
 	if !l.inBubble() {
 		return nil
 	}
-	events := l.Events()
+	events, dialer := l.Events(), fmt.Sprintf("l.Dialer(%q)", ClientEnd)
+	if l.inSimulatedSweep() {
+		dialer = "c.Dialer(), or " + dialer + " if it doesn't run the operation"
+	}
 	for _, n := range l.Nodes() {
 		hasRefused := func(line string) bool {
 			return strings.Contains(line, n.Addr()+": ") && strings.Contains(line, "refused")
@@ -91,8 +95,7 @@ func (l *Lab) missingDialerHint(clientLog []string) []string {
 			return e.Node == n.ID() && slices.Contains([]string{EventKilled, EventStopped, EventExited, EventNewIP}, e.Kind)
 		}
 		if n.isRunning() && slices.ContainsFunc(clientLog, hasRefused) && !slices.ContainsFunc(events, isItsEnd) {
-			return []string{fmt.Sprintf("a client has dialled %s outside the simulated network: give it Dialer: l.Dialer(%q)",
-				n.ID(), ClientEnd)}
+			return []string{"a client has dialled " + n.ID() + " outside the simulated network: give it Dialer: " + dialer}
 		}
 	}
 	return nil

@@ -76,7 +76,7 @@ func Run(t testing.TB, topology Topology, b Backend, opts ...Option) *Lab {
 		for _, name := range l.clientNames.neverConnected() {
 			t.Log("no client called " + name + " has connected, so faults on its links had no effect")
 		}
-		if l.SoftenedDials() > 0 && !t.Failed() {
+		if l.SoftenedDials() > 0 && !t.Failed() && !l.inSimulatedSweep() { // a sweep says so in its verdict
 			t.Log("the lab has softened a fault.", adopt.SoftenedDial())
 		}
 		if b.Capabilities().RealRedis {

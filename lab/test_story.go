@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"redislab/lab/internal/idle"
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/simtime"
 	"redislab/lab/internal/story"
@@ -25,22 +26,24 @@ const (
 	recordEnvVar = "REDISLAB_RECORD" // the file to which a test writes its view.Recording, as JSON
 )
 
-// testStory follows a simulated test from the moment when its lab is ready.
+// testStory follows a simulated test or a sweep's case from the moment when its lab is ready.
 type testStory struct {
 	transcript *story.Transcript
 	activity   *simtime.Activity
+	watcher    *idle.Watcher // only in real time
 	began      time.Time
 	firstSeq   uint64
 }
 
 // beginStory starts to record the clients. A search tells its own story, so there only a recording needs this.
 func (l *Lab) beginStory(t testing.TB, isSearch bool) {
-	file := os.Getenv(recordEnvVar)
-	if !l.inBubble() || isSearch && file == "" {
+	file, watcher := os.Getenv(recordEnvVar), idle.Of(t)
+	hasStory := l.inBubble() || watcher != nil
+	if !hasStory || isSearch && file == "" {
 		return
 	}
 	s := &testStory{activity: simtime.ActivityOf(t), began: l.Clock().Now(), firstSeq: l.events.LastSeq() + 1}
-	s.transcript = story.NewTranscript(l.events.LastSeq, s.activity)
+	s.transcript, s.watcher = story.NewTranscript(l.events.LastSeq, l.sweepFaultSeq, s.activity), watcher
 	l.story.Store(s)
 	if file == "" {
 		return
@@ -60,7 +63,7 @@ func (l *Lab) beginStory(t testing.TB, isSearch bool) {
 // originKey is the context key of the line that has made a dialer.
 type originKey struct{}
 
-// dialRecorded is dial for a client. In a simulated test, it records the client's commands.
+// dialRecorded is dial for a client. In a test with a story, it records the client's commands.
 func (l *Lab) dialRecorded(ctx context.Context, end, addr string) (net.Conn, error) {
 	conn, err := l.dial(ctx, end, addr)
 	s := l.story.Load()
@@ -81,6 +84,9 @@ func (l *Lab) dialRecorded(ctx context.Context, end, addr string) (net.Conn, err
 	}
 	tapped := tap.On(conn, route)
 	s.transcript.Watch(tapped, origin)
+	if s.watcher != nil {
+		s.watcher.Add(tapped)
+	}
 	return tapped, nil
 }
 
@@ -105,6 +111,14 @@ func (l *Lab) noteLateDial(ctx context.Context) {
 func (l *Lab) storyEvents() []Event {
 	firstSeq := l.story.Load().firstSeq
 	return lists.Filter(l.Events(), func(e Event) bool { return e.Seq >= firstSeq })
+}
+
+func (l *Lab) sweepFaultSeq() uint64 { return story.SweepFault(l.Events()).Seq }
+
+// inSimulatedSweep reports whether advice about simulated time must fit a sweep.
+func (l *Lab) inSimulatedSweep() bool {
+	s := l.story.Load()
+	return s != nil && s.activity.IsSweep()
 }
 
 func (l *Lab) storyLines() []view.StoryLine {

@@ -18,9 +18,10 @@ import (
 //		if err == nil {
 //			l.Master(t).Check(t, "points", "70")
 //		}
-//	})
+//	}, sweep.WithExpiryAndCancel())
 //
-// The test fails at the first case that fails or can't be judged. It must not be parallel. The manual is lab/SWEEP.md.
+// The test fails at the first case that fails or can't be judged. It must not be parallel, unless the option
+// sweep.InRealTime chooses another backend. The manual is lab/SWEEP.md.
 func Sweep(t *testing.T, topology lab.Topology, body sweep.Body, opts ...sweep.Option) sweep.Report {
 	t.Helper()
 	newBackend := func() lab.Backend {
@@ -30,3 +31,6 @@ func Sweep(t *testing.T, topology lab.Topology, body sweep.Body, opts ...sweep.O
 	}
 	return sweep.On(t, newBackend, topology, body, opts...)
 }
+
+// Open returns [New]'s backend, in the form that sweep.InRealTime takes.
+func Open() (*Backend, error) { return New(), nil }

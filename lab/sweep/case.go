@@ -1,16 +1,20 @@
 package sweep
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net"
 	"runtime/debug"
+	"slices"
 	"sync"
 	"testing"
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/internal/idle"
+	"redislab/lab/internal/simtime"
 	"redislab/lab/internal/tap"
 	"redislab/lab/say"
 	"redislab/lab/view"
@@ -21,44 +25,56 @@ const ClientName = "client-swept"
 
 // Case is one run of a sweep's body: without faults, or with one fault at one command.
 type Case struct {
-	t        *testing.T
-	lab      *lab.Lab
-	settings settings
-	strike   *strike // nil without faults
+	t   *testing.T
+	lab *lab.Lab
+	attempt
 
-	client  *client
-	trigger *trigger
-	rival   func() <-chan struct{} // starts the rival once, and returns a channel that is closed at its end; may be nil
+	client   *client
+	trigger  *trigger
+	checks   checks
+	gateways gateways
+	watcher  *idle.Watcher          // nil in simulated time
+	rival    func() <-chan struct{} // starts the rival once, and returns a channel that is closed at its end; may be nil
 
+	applied  chan struct{} // closed when the fault has been played, though not repaired
 	returned chan struct{} // closed when the operation has returned
 	faults   sync.WaitGroup
 	aborted  context.Context // ends, with the reason, when the case can't be judged
 	abort    context.CancelCauseFunc
 
 	// Only for the test's goroutine:
-	hasRun            bool
-	outcome           outcome
-	dialsBeforeChecks int // of a dead client
+	hasRun  bool
+	outcome outcome
 }
 
-func newCase(t *testing.T, l *lab.Lab, s settings, at *strike) *Case {
-	c := &Case{t: t, lab: l, settings: s, strike: at, client: newClient(t.Context()), returned: make(chan struct{})}
-	c.trigger = &trigger{strike: at, maxCommands: s.maxCommands, progress: notReached}
+func newCase(t *testing.T, l *lab.Lab, a attempt) *Case {
+	c := &Case{t: t, lab: l, attempt: a, client: newClient(t.Context()), watcher: idle.Of(t)}
+	c.applied, c.returned = make(chan struct{}), make(chan struct{})
+	c.trigger = &trigger{strike: a.strike, maxCommands: a.settings.maxCommands}
 	c.aborted, c.abort = context.WithCancelCause(context.Background())
 	return c
 }
 
+type dialFunc = func(ctx context.Context, network, addr string) (net.Conn, error)
+
 // Dialer returns the dialer for the client that runs the operation. The sweep strikes only its connections, and only
 // during [Case.Run]. That client dies in some cases, so give checks and the rival another one, with lab.Lab.Dialer.
 func (c *Case) Dialer() func(ctx context.Context, network, addr string) (net.Conn, error) {
+	return c.sweptDialer(pointReader{})
+}
+
+// sweptDialer gives each connection a copy of reader.
+func (c *Case) sweptDialer(reader pointReader) dialFunc {
 	dial := c.lab.Dialer(ClientName)
 	return func(ctx context.Context, network, addr string) (net.Conn, error) {
-		if err := c.client.checkAlive(); err != nil {
-			return nil, err
+		if c.client.hasDied() {
+			c.checks.noteDeadDial()
+			return nil, &net.OpError{Op: "dial", Net: "tcp", Err: errDead}
 		}
+		c.client.awaitDials()
 		conn, err := dial(ctx, network, addr)
 		if tapped, ok := conn.(*tap.Conn); ok { // the lab taps every connection to Redis
-			c.watch(tapped)
+			c.watch(tapped, reader)
 			c.client.add(tapped)
 		}
 		return conn, err
@@ -78,6 +94,11 @@ func (c *Case) Rival(f func(ctx context.Context)) {
 
 // Fault returns the fault of this case, or "" in a run without faults.
 func (c *Case) Fault() Fault {
+	c.checks.noteQuestion()
+	return c.fault()
+}
+
+func (c *Case) fault() Fault {
 	if c.strike == nil {
 		return ""
 	}
@@ -86,12 +107,13 @@ func (c *Case) Fault() Fault {
 
 // ClientDied reports whether the fault has killed the client. A real client would have done nothing from then on.
 func (c *Case) ClientDied() bool {
-	isDead, _ := c.client.state()
-	return isDead
+	c.checks.noteQuestion()
+	return c.client.hasDied()
 }
 
 // Run runs the operation under the case's fault, and returns its error. Before Run returns, the lab has recovered and
-// the rival has ended. That takes simulated time, in which keys may expire. The context ends if the client dies.
+// the rival has ended. That takes time, in which keys may expire. The context ends if the client dies, and at the
+// fault [CancelContext].
 func (c *Case) Run(operation func(ctx context.Context) error) error {
 	c.t.Helper()
 	if c.hasRun {
@@ -102,33 +124,66 @@ func (c *Case) Run(operation func(ctx context.Context) error) error {
 	c.trigger.setArmed(true)
 	var err error
 	c.await("the operation", c.start(func() { err = operation(c.client.ctx) }))
-	letOthersRun() // the operation may have left its last command to another goroutine
+	c.letOthersRun() // the operation may have left its last command to another goroutine
 	c.trigger.setArmed(false)
 	close(c.returned)
 	c.faults.Wait()
 	c.endIfAborted()
-	if c.strike == nil && len(c.trigger.commands()) == 0 {
-		c.giveUp(noCommands(err))
+	if c.strike == nil {
+		c.judgeCalmRun(err)
 	}
 	if c.rival != nil {
-		began := time.Now()
-		c.await("the rival", c.rival())
-		c.outcome.hasRival, c.outcome.rivalWaits = true, time.Now().After(began)
+		c.finishRival()
 	}
-	_, c.dialsBeforeChecks = c.client.state()
+	c.settle()
+	c.checks.begin()
 	c.lab.NoteText("", view.EventChecking, say.Textf("the test's checks begin", "测试开始检查"), nil)
 	return err
 }
 
-func noCommands(err error) string {
-	text := "the operation has sent no command that the sweep can strike. Give its client the dialer from Case.Dialer"
+// judgeCalmRun ends the test if the run without faults gives the sweep nothing to work on.
+func (c *Case) judgeCalmRun(err error) {
+	c.t.Helper()
+	commands, refusal := c.trigger.commands(), c.trigger.loginRefusal()
+	isUnauthorized := slices.ContainsFunc(commands, func(p point) bool { return isLoginError(p.refusal) })
+	hasWorked := slices.ContainsFunc(commands, func(p point) bool { return p.refusal == "" })
+	switch {
+	case isUnauthorized, refusal != "" && len(commands) == 0:
+		c.giveUp("Redis refuses the client's login: " + refusal + "\nGive the client the lab's password")
+	case len(commands) == 0:
+		c.giveUp(c.noCommands(err))
+	case err != nil:
+		c.outcome.remark = fmt.Sprintf("the operation returns the error %q", err)
+	case !hasWorked:
+		c.outcome.remark = fmt.Sprintf("every command gets an error, such as %q", commands[0].refusal)
+	}
+}
+
+func (c *Case) noCommands(err error) string {
+	text := "the operation has sent no command that the sweep can strike. Give its client c.Dialer()"
+	if c.settings.inRealTime() {
+		text += ", c.Addresses() or c.Env()"
+	} else {
+		text += "\nIf it takes only an address, use c.Addresses(), and " + simtime.SweepInRealTime
+	}
 	if err != nil {
-		text += ". The operation's error: " + err.Error()
+		text += "\nThe operation's error: " + err.Error()
 	}
 	return text
 }
 
-// errFailed aborts a case whose test has failed in another goroutine.
+// finishRival runs the rival unless the fault has done so, and notes how it behaves.
+func (c *Case) finishRival() {
+	c.t.Helper()
+	began, done := time.Now(), c.rival()
+	if c.strike == nil {
+		c.outcome.rivalWaits = c.isWaiting(done)
+	}
+	c.await("the rival", done)
+	c.outcome.hasRival, c.outcome.rivalTook = true, time.Since(began)
+}
+
+// errFailed aborts a case whose test has failed, or was skipped, in another goroutine.
 var errFailed = errors.New("the test has failed")
 
 // start runs the user's code in a goroutine, since the test's own must be able to give up on it.
@@ -158,8 +213,11 @@ func (c *Case) await(who string, done <-chan struct{}) {
 	case <-done:
 	case <-c.aborted.Done():
 	case <-time.After(c.settings.timeLimit):
-		c.abort(fmt.Errorf("%s has not returned after %s of simulated time. "+
+		c.abort(fmt.Errorf("%s has not returned after %s. "+
 			"Give its client a read timeout and its retries an end, or raise sweep.TimeLimit", who, c.settings.timeLimit))
+	}
+	if c.aborted.Err() != nil && c.settings.inRealTime() {
+		defer awaitExit(done)
 	}
 	c.endIfAborted()
 }
@@ -173,6 +231,9 @@ func (c *Case) endIfAborted() {
 	c.trigger.setArmed(false)
 	c.client.kill()
 	c.faults.Wait()
+	if errors.Is(reason, errFailed) && c.t.Skipped() {
+		c.t.SkipNow()
+	}
 	if errors.Is(reason, errFailed) {
 		c.t.FailNow()
 	}
@@ -188,23 +249,28 @@ func (c *Case) giveUp(reason string) {
 // finish returns the outcome once the body has ended. If the case has failed, it logs which case that was.
 func (c *Case) finish() outcome {
 	c.abort(nil)
-	o := c.outcome
-	progress, text := c.trigger.result()
-	o.progress, o.commands = progress, c.trigger.commands()
-	o.isSoftened = c.lab.SoftenedDials() > 0
-	_, deadDials := c.client.state()
+	o, fault := c.outcome, c.trigger.result()
+	o.hasRun, o.miss, o.commands, o.namesakes = true, fault.miss, c.trigger.commands(), fault.namesakes
+	o.isSoftened, o.checksUseClient = c.lab.SoftenedDials() > 0, c.checks.haveSentCommands()
+	o.hasChild, o.hasOtherChild = c.gateways.hasChild.Load(), c.gateways.hasOtherChild.Load()
+	o.server = cmp.Or(c.lab.Backend().Capabilities().Server, c.lab.Backend().Name())
+	if c.t.Skipped() {
+		o.miss = skipped
+	} else if c.client.hasDied() && c.checks.haveUsedDeadClient(c.calm) {
+		o.miss = deadClientUsed
+	}
 	switch {
 	case !c.t.Failed() && !c.hasRun && c.strike == nil:
 		c.t.Error(notJudged + "the test has not called Case.Run")
 	case !c.t.Failed(), o.isNotJudged && c.strike == nil:
 	case c.strike == nil:
 		logPlain(c.t, "The test fails without any fault.")
-	case progress != struck:
+	case fault.miss == notReached:
 		logPlain(c.t, "The test has failed before any fault. Does it keep state from one case to the next?")
 	default:
-		logPlain(c.t, fmt.Sprintf("The fault, at %s: %s.", c.strike.node, text.En))
-		if deadDials > c.dialsBeforeChecks && errors.Is(context.Cause(c.aborted), context.Canceled) {
-			logPlain(c.t, "The dead client was used after Case.Run. If a check did that, give the check another client.")
+		logPlain(c.t, fmt.Sprintf("The fault, at %s: %s.", fault.node, fault.text.En))
+		if o.miss != "" {
+			logPlain(c.t, "But "+o.miss.Error()+".")
 		}
 	}
 	return o

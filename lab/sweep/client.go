@@ -4,11 +4,9 @@ import (
 	"context"
 	"errors"
 	"maps"
-	"net"
 	"sync"
 	"time"
 
-	"redislab/lab/internal/story"
 	"redislab/lab/internal/tap"
 )
 
@@ -23,9 +21,9 @@ type client struct {
 	mu          sync.Mutex
 	conns       map[*tap.Conn]bool
 	isDead      bool
-	deadDials   int           // since it has died
 	resumed     chan struct{} // closed at the end of a stall; nil before
-	lostCommand string        // the text of a command that never arrives; "" for none
+	mayDial     chan struct{} // closed at the end of holdDials; nil before
+	lostCommand fingerprint   // of a command that never arrives; nil for none
 }
 
 func newClient(ctx context.Context) *client {
@@ -34,21 +32,34 @@ func newClient(ctx context.Context) *client {
 	return c
 }
 
-// checkAlive returns the error for a dial of a dead client.
-func (c *client) checkAlive() error {
+func (c *client) hasDied() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.isDead {
-		return nil
-	}
-	c.deadDials++
-	return &net.OpError{Op: "dial", Net: "tcp", Err: errDead}
+	return c.isDead
 }
 
-func (c *client) state() (isDead bool, deadDials int) {
+// holdDials makes awaitDials wait until release is called.
+func (c *client) holdDials() (release func()) {
+	mayDial := make(chan struct{})
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.isDead, c.deadDials
+	c.mayDial = mayDial
+	return func() { close(mayDial) }
+}
+
+func (c *client) awaitDials() {
+	c.mu.Lock()
+	mayDial := c.mayDial
+	c.mu.Unlock()
+	if mayDial != nil {
+		<-mayDial
+	}
+}
+
+func (c *client) hasOpen(conn *tap.Conn) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.conns[conn]
 }
 
 // add makes a new connection share the client's fate.
@@ -78,16 +89,16 @@ func (c *client) kill() {
 	}
 }
 
-func (c *client) setLostCommand(text string) {
+func (c *client) setLostCommand(command fingerprint) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.lostCommand = text
+	c.lostCommand = command
 }
 
-func (c *client) loses(command tap.Command) bool {
+func (c *client) loses(command fingerprint) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.lostCommand != "" && c.lostCommand == story.CommandText(command)
+	return c.lostCommand != nil && command.beginsWith(c.lostCommand)
 }
 
 // stall makes awaitTurn wait until resume is called.

@@ -23,19 +23,27 @@ func (h hit) breakConnection() error {
 
 // loseRetries lets an operation see one command fail for good, and go on with the next.
 func (h hit) loseRetries() error {
-	h.client.setLostCommand(h.at.text)
+	h.client.setLostCommand(h.at.fingerprint)
 	h.later(h.settings.outage, func() error {
-		h.client.setLostCommand("")
+		h.client.setLostCommand(nil)
 		return nil
 	})
 	return h.breakConnection()
 }
 
-// staySilent has nothing to do, since the tap withholds the reply.
-func (hit) staySilent() error { return nil }
+// staySilent leaves it to the tap to withhold the reply.
+func (h hit) staySilent() error {
+	h.limitSilence(h.breakConnection)
+	return nil
+}
 
 func (h hit) killClient() error {
 	h.client.kill()
+	return nil
+}
+
+func (h hit) cancelContext() error {
+	h.client.cancel()
 	return nil
 }
 
@@ -43,17 +51,18 @@ func (h hit) killClient() error {
 const maxRivalWait = time.Second
 
 func (h hit) runRival() error {
+	h.awaitRivalStart()
 	select {
 	case <-h.rival():
 	case <-time.After(maxRivalWait):
-		letOthersRun() // the rival may have a timer for the same instant
+		h.letOthersRun() // the rival may have a timer for the same instant
 	}
 	return nil
 }
 
 func (h hit) startRival() error {
-	h.rival()
-	letOthersRun()
+	h.awaitRivalStart()
+	h.letOthersRun()
 	return nil
 }
 
@@ -66,9 +75,21 @@ func (h hit) runRivalAndLoseReply() error {
 // work are longer.
 const maxStall = 5 * time.Minute
 
-// runRivalAfterExpiry lets real simulated time pass, so that a client can notice on its own clock that a lease is over.
+func (h hit) expireKeys() error {
+	defer h.client.stall()()
+	return h.awaitExpiry()
+}
+
 func (h hit) runRivalAfterExpiry() error {
 	defer h.client.stall()()
+	if err := h.awaitExpiry(); err != nil {
+		return err
+	}
+	return h.runRival()
+}
+
+// awaitExpiry lets the time really pass, so that a client can notice on its own clock that a lease is over.
+func (h hit) awaitExpiry() error {
 	var longest time.Duration
 	for _, n := range h.masters() {
 		ttls, err := h.timesToLive(n)
@@ -82,10 +103,12 @@ func (h hit) runRivalAfterExpiry() error {
 		}
 	}
 	if longest == 0 {
-		return errUnfit
+		return nothingExpires
 	}
-	time.Sleep(longest + 2*time.Millisecond) // a key lives until its last millisecond is over
-	return h.runRival()
+	if h.settings.isShort && longest > h.settings.maxShortWait() {
+		return expiresTooLate
+	}
+	return h.lab.Clock().Sleep(h.aborted, longest+2*time.Millisecond) // a key lives until its last millisecond is over
 }
 
 // timesToLive returns those of the keys in all of a node's databases. They are negative for keys that don't expire.

@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"slices"
 	"strings"
 
 	"redislab/lab/internal/lists"
@@ -33,23 +34,36 @@ const (
 
 	Rival               Fault = "rival"                  // the rival runs before the command arrives
 	RivalOverlaps       Fault = "rival-overlaps"         // the same, but the command arrives as soon as the rival waits
+	RivalAfterReply     Fault = "rival-after-reply"      // the client has the reply, and the rival runs before it goes on
 	RivalAfterLostReply Fault = "rival-after-lost-reply" // the rival runs before the client notices a lost reply
 	RivalAfterExpiry    Fault = "rival-after-expiry"     // the client stalls until short-lived keys expire; the rival runs
 
 	LoseWrites Fault = "lose-writes" // the master dies with the writes from this command on; see [WithLostWrites]
+
+	// Only with [WithExpiryAndCancel]:
+	ExpireKeys    Fault = "expire-keys"    // the client stalls between two commands until short-lived keys expire
+	CancelContext Fault = "cancel-context" // the operation's context ends during the command, and the client lives on
 )
 
-// Faults returns all faults, in the order in which they strike each command.
-func Faults() []Fault { return lists.Map(faultKinds(), func(k faultKind) Fault { return k.name }) }
+// Faults returns the faults in the order in which they strike each command, except those of [WithExpiryAndCancel].
+func Faults() []Fault { return slices.DeleteFunc(allFaults(), Fault.isExpiryOrCancel) }
+
+func allFaults() []Fault { return lists.Map(faultKinds(), func(k faultKind) Fault { return k.name }) }
+
+func (f Fault) isExpiryOrCancel() bool { return f == ExpireKeys || f == CancelContext }
 
 // moment says when a fault strikes, relative to its command.
 type moment int
 
 const (
-	onTheWay    moment = iota // the client has sent the command, and the node has yet to get it
-	beforeReply               // the node has run the command
-	inClient                  // the client is about to send the command
+	onTheWay     moment = iota // the client has sent the command, and the node has yet to get it
+	beforeReply                // the node has run the command
+	inClient                   // the client is about to send the command
+	afterEarlier               // the same, but the earlier commands of its pipeline have left
+	afterReply                 // the client has read the reply
 )
+
+func (m moment) needsReply() bool { return m == beforeReply || m == afterReply }
 
 // faultKind is a row of the table of faults.
 type faultKind struct {
@@ -94,14 +108,47 @@ func faultKinds() []faultKind {
 			say.Text{En: "the rival runs before %s arrives", Zh: "竞争者在 %s 到达之前运行"}},
 		{RivalOverlaps, onTheWay, hasSlowRival, hit.startRival,
 			say.Text{En: "the rival starts before %s arrives", Zh: "竞争者在 %s 到达之前启动"}},
+		{RivalAfterReply, afterReply, hasRivalAndEffect, hit.runRival,
+			say.Text{En: "%s is answered, and the rival runs", Zh: "%s 得到回复，随后竞争者运行"}},
 		{RivalAfterLostReply, beforeReply, hasRivalAndEffect, hit.runRivalAndLoseReply,
 			say.Text{En: "the reply to %s is lost, and the rival runs", Zh: "%s 的回复丢失，随后竞争者运行"}},
 		{RivalAfterExpiry, inClient, hasRivalAndMayStall, hit.runRivalAfterExpiry,
 			say.Text{En: "the client stalls before %s, keys expire, and the rival runs",
 				Zh: "客户端在 %s 之前停顿，键过期，随后竞争者运行"}},
+		{ExpireKeys, afterEarlier, mayStallInBetween, hit.expireKeys,
+			say.Text{En: "the client stalls before %s, and keys expire", Zh: "客户端在 %s 之前停顿，键过期"}},
+		{CancelContext, onTheWay, always, hit.cancelContext,
+			say.Text{En: "the caller cancels its context during %s", Zh: "调用方在 %s 期间取消了 context"}},
 		{LoseWrites, onTheWay, mayWrite, hit.loseWrites,
 			say.Text{En: "only the master's memory gets the writes from %s on", Zh: "从 %s 起，写入只保存在主节点的内存中"}},
 	}
+}
+
+// canStrike reports whether the run without faults has offered the fault its moment at a command.
+func (k faultKind) canStrike(p point, calm outcome) bool {
+	if k.moment.needsReply() {
+		return p.isAnswered && k.fits(p, calm)
+	}
+	return !p.wasWaiting && k.fits(p, calm)
+}
+
+// symptoms returns the errors of which the client must get one, or else the fault has changed nothing for it.
+func (f Fault) symptoms() []string {
+	switch f {
+	case RefuseWrites:
+		return []string{"NOREPLICAS"}
+	case ForgetScripts:
+		return []string{"NOSCRIPT"}
+	case HalfMoveSlot, MoveSlot:
+		return []string{"MOVED", "ASK", "TRYAGAIN"}
+	}
+	return nil
+}
+
+// hasOutage reports whether short settings make the fault end sooner.
+func (f Fault) hasOutage() bool {
+	lasting := []Fault{LoseRetries, RefuseWrites, KillMaster, KillMasterAfter, FreezeMaster, HalfMoveSlot, LoseWrites}
+	return slices.Contains(lasting, f)
 }
 
 func always(point, outcome) bool { return true }
@@ -126,7 +173,9 @@ func hasSlowRival(_ point, calm outcome) bool { return calm.rivalWaits }
 
 func hasRivalAndEffect(p point, calm outcome) bool { return calm.hasRival && hasEffect(p, calm) }
 
-// hasRivalAndMayStall leaves out subscriptions, which go-redis sends under a mutex. That would stop the clock.
-func hasRivalAndMayStall(p point, calm outcome) bool {
-	return calm.hasRival && p.kind != traffic.Subscribed
-}
+// mayStall leaves out subscriptions, which go-redis sends under a mutex. That would stop the clock.
+func mayStall(p point) bool { return p.kind != traffic.Subscribed }
+
+func mayStallInBetween(p point, _ outcome) bool { return !p.isFirst && mayStall(p) }
+
+func hasRivalAndMayStall(p point, calm outcome) bool { return calm.hasRival && mayStall(p) }

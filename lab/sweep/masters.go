@@ -35,21 +35,28 @@ func (h hit) findMaster() (master, error) {
 	if h.lab.Node(id) == nil {
 		id = lists.Last(v.Endpoint.Targets)
 	}
-	for range v.Nodes { // a replica may follow another replica
-		if v.Node(id).Role == lab.Replica {
-			id = v.Node(id).MasterID
-		}
-	}
+	id = masterOf(v, id)
 	n := h.lab.Node(id)
 	if n == nil || n.State() != lab.StateUp {
-		return master{}, errUnfit // the test has taken it away
+		return master{}, noMaster
 	}
-	hasReplica := slices.ContainsFunc(v.Nodes, func(r lab.NodeView) bool { return r.MasterID == id && r.Answers() })
+	isItsReplica := func(r lab.NodeView) bool { return r.MasterID == id && r.State == lab.StateUp }
+	hasReplica := slices.ContainsFunc(v.Nodes, isItsReplica)
 	hasSentinels := slices.ContainsFunc(h.lab.Topology().Groups(), func(g view.Group) bool {
 		return len(g.Sentinels) > 0 && slices.Contains(g.Nodes, id)
 	})
 	hasVoters := n.Spec().Cluster && len(v.SlotOwners()) >= minVotingMasters
 	return master{n, hasReplica && (hasSentinels || hasVoters)}, nil
+}
+
+// masterOf returns the master from which a node has its data, or the node itself if it is not a replica.
+func masterOf(v lab.View, id string) string {
+	for range v.Nodes { // a replica may follow another replica
+		if v.Node(id).Role == lab.Replica {
+			id = v.Node(id).MasterID
+		}
+	}
+	return id
 }
 
 // secureMaster returns the master once its replicas and its disk have all its writes.
@@ -58,10 +65,15 @@ func (h hit) secureMaster() (master, error) {
 	if err != nil {
 		return m, err
 	}
-	// The odd nanosecond keeps clients from writing between the last look and the fault.
-	err = h.waitUntil(time.Millisecond+time.Nanosecond, maxSyncTime, func(v lab.View) []say.Text {
-		return view.Lagging(v, v)
-	})
+	if h.settings.inRealTime() {
+		h.pauseWrites(m)
+		err = h.awaitReplicas()
+	} else {
+		// The odd nanosecond keeps clients from writing between the last look and the fault.
+		err = h.waitUntil(time.Millisecond+time.Nanosecond, maxSyncTime, func(v lab.View) []say.Text {
+			return view.Lagging(v, v)
+		})
+	}
 	if err != nil {
 		return m, err
 	}
@@ -69,13 +81,24 @@ func (h hit) secureMaster() (master, error) {
 	return m, err
 }
 
-const (
-	maxSyncTime     = 5 * time.Second
-	maxRecoveryTime = 15 * time.Minute // sentinels repeat a failed election after six minutes
-)
+const maxSyncTime = 5 * time.Second
+
+func (h hit) maxRecoveryTime() time.Duration {
+	if h.settings.isShort {
+		return 3 * time.Minute
+	}
+	return 15 * time.Minute // sentinels repeat a failed election after six minutes
+}
+
+func (h hit) lookInterval() time.Duration {
+	if h.settings.inRealTime() {
+		return 10 * time.Millisecond
+	}
+	return time.Second
+}
 
 func (h hit) awaitSuccessor() error {
-	return h.waitUntil(time.Second, maxRecoveryTime, h.whyNotServing)
+	return h.waitUntil(h.lookInterval(), h.maxRecoveryTime(), h.whyNotServing)
 }
 
 func (h hit) whyNotServing(v lab.View) []say.Text {
@@ -85,8 +108,8 @@ func (h hit) whyNotServing(v lab.View) []say.Text {
 
 // awaitRecovery waits until the checks can use every node.
 func (h hit) awaitRecovery() error {
-	letOthersRun()
-	return h.waitUntil(time.Second, maxRecoveryTime, func(v lab.View) []say.Text {
+	h.letOthersRun()
+	return h.waitUntil(h.lookInterval(), h.maxRecoveryTime(), func(v lab.View) []say.Text {
 		isDown := func(n lab.NodeView) bool { return n.State != lab.StateUp }
 		isCut := func(f lab.Fault) bool { return f.Kind == netfault.Cut }
 		if slices.ContainsFunc(v.Nodes, isDown) || slices.ContainsFunc(v.Faults, isCut) {

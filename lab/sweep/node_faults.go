@@ -13,8 +13,8 @@ import (
 )
 
 // do runs a command on a connection that no fault affects.
-func (h hit) do(n *lab.Node, command ...string) (lab.Reply, error) {
-	replies, err := n.Probe(h.aborted, command)
+func (c *Case) do(n *lab.Node, command ...string) (lab.Reply, error) {
+	replies, err := n.Probe(c.aborted, command)
 	if err != nil {
 		return lab.Reply{}, err
 	}
@@ -27,6 +27,7 @@ func (h hit) do(n *lab.Node, command ...string) (lab.Reply, error) {
 // later calls f when the operation returns, or after d.
 func (h hit) later(d time.Duration, f func() error) {
 	h.faults.Go(func() {
+		<-h.applied // the operation may return while the fault is still being played
 		select {
 		case <-h.aborted.Done():
 			return
@@ -71,6 +72,9 @@ func (h hit) restartMaster() error {
 		return err
 	}
 	h.later(h.settings.timeLimit, h.awaitRecovery)
+	if h.settings.inRealTime() {
+		defer h.client.holdDials()() // for the client, the master is back at once
+	}
 	return errors.Join(m.Kill(), m.Restart(h.aborted))
 }
 
@@ -90,6 +94,9 @@ func (h hit) takeMasterDown(fault func(*lab.Node) error) error {
 	}
 	if err := fault(m.Node); err != nil {
 		return err
+	}
+	if m.State() == lab.StatePaused && m.isReplaceable {
+		h.limitSilence(m.Kill)
 	}
 	h.reviveLater(m)
 	return nil
@@ -116,12 +123,15 @@ func (h hit) reviveLater(m master) {
 }
 
 func (h hit) revive(m master) error {
-	if h.Fault() == LoseWrites {
+	if h.fault() == LoseWrites && len(h.lab.Nodes()) > 1 {
 		if err := h.lab.Heal(); err != nil {
 			return err
 		}
 	}
 	if err := m.Repair(h.aborted); err != nil {
+		return err
+	}
+	if err := h.gateways.sync(); err != nil {
 		return err
 	}
 	return h.awaitRecovery()
@@ -135,8 +145,8 @@ const fsyncTime = 1200 * time.Millisecond
 
 // prepare lets the set-up's writes reach the replicas and, if the fault cuts the power, the disk.
 func (c *Case) prepare() {
-	letOthersRun()
-	if c.Fault() == LoseWrites {
+	c.settle()
+	if c.fault() == LoseWrites {
 		time.Sleep(fsyncTime)
 	}
 }
@@ -146,14 +156,19 @@ func (h hit) loseWrites() error {
 	if err != nil {
 		return err
 	}
-	h.later(lossWindow, func() error {
-		defer h.reviveLater(m)
-		return m.PowerOff()
-	})
-	if len(h.lab.Nodes()) == 1 {
-		return nil
+	if len(h.lab.Nodes()) > 1 {
+		if err := h.lab.Cut(m.ID(), "*", lab.ReplicationLink); err != nil {
+			return err
+		}
 	}
-	return h.lab.Cut(m.ID(), "*", lab.ReplicationLink)
+	h.later(lossWindow, func() error {
+		if err := m.PowerOff(); err != nil {
+			return errors.Join(err, h.revive(m))
+		}
+		h.reviveLater(m)
+		return nil
+	})
+	return nil
 }
 
 // openSlot begins to move the command's slot to another master.
@@ -165,7 +180,7 @@ func (h hit) openSlot() (*lab.SlotMove, error) {
 	}
 	target := lists.First(h.masters(), func(n *lab.Node) bool { return n != owner && n.Spec().Cluster })
 	if target == nil {
-		return nil, errUnfit
+		return nil, noOtherMaster
 	}
 	return h.lab.OpenSlot(h.aborted, slot, target.ID())
 }

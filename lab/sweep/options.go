@@ -14,13 +14,17 @@ import (
 type Option func(*settings)
 
 type settings struct {
-	only, without []Fault
-	losesWrites   bool
-	keepsGoing    bool
-	outage        time.Duration
-	timeLimit     time.Duration
-	maxCommands   int
-	labOptions    []lab.Option
+	only, without     []Fault
+	losesWrites       bool
+	expiresAndCancels bool
+	keepsGoing        bool
+	outage            time.Duration
+	timeLimit         time.Duration
+	maxCommands       int
+	labOptions        []lab.Option
+
+	open    func() (lab.Backend, error) // nil in simulated time
+	isShort bool                        // real time saves on outages
 }
 
 // Only limits the sweep to some faults.
@@ -34,13 +38,30 @@ func Without(faults ...Fault) Option {
 // WithLostWrites adds the fault [LoseWrites]. Without it, Redis loses no acknowledged write.
 func WithLostWrites() Option { return func(s *settings) { s.losesWrites = true } }
 
+// WithExpiryAndCancel adds the faults [ExpireKeys] and [CancelContext]. New tests should use it.
+func WithExpiryAndCancel() Option { return func(s *settings) { s.expiresAndCancels = true } }
+
+// InRealTime runs each case in real time, on a new backend from open:
+//
+//	sweep.InRealTime(inproc.Open) // the lab's own nodes
+//	sweep.InRealTime(proc.Redis)
+//	sweep.InRealTime(docker.Opener(t.Context(), docker.Image("redis:8")))
+//
+// Any code can run there, and [Case.Addresses] and [Case.Env] work. Outages are shorter than in simulated time, except
+// in a case whose whole name go test -run gives.
+func InRealTime[B lab.Backend](open func() (B, error)) Option {
+	return func(s *settings) { s.open = func() (lab.Backend, error) { return open() } }
+}
+
 // KeepGoing runs all cases. Without it, the sweep stops at the first case that doesn't pass.
 func KeepGoing() Option { return func(s *settings) { s.keepsGoing = true } }
 
-// Outage sets how long a lasting fault goes on, unless the operation returns first. The default is 30 seconds.
+// Outage sets how long a lasting fault goes on, unless the operation returns first. The default is 30 seconds,
+// and 6 in real time.
 func Outage(d time.Duration) Option { return func(s *settings) { s.outage = d } }
 
-// TimeLimit sets after how much simulated time an operation or a rival is not judged. The default is ten minutes.
+// TimeLimit sets after how much time an operation or a rival is not judged. The default is ten minutes, and two
+// in real time.
 func TimeLimit(d time.Duration) Option { return func(s *settings) { s.timeLimit = d } }
 
 // MaxCommands sets how many commands the operation may send without faults. The default is 100.
@@ -51,20 +72,40 @@ func Lab(opts ...lab.Option) Option {
 	return func(s *settings) { s.labOptions = append(s.labOptions, opts...) }
 }
 
-func newSettings(opts []Option) (settings, error) {
-	s := settings{outage: 30 * time.Second, timeLimit: 10 * time.Minute, maxCommands: 100}
+func fullSettings(opts []Option) settings {
+	return settings{outage: 30 * time.Second, timeLimit: 10 * time.Minute, maxCommands: 100}.with(opts)
+}
+
+// shortSettings has an outage that still outlasts the usual read timeouts, of up to five seconds.
+func shortSettings(opts []Option) settings {
+	return settings{outage: 6 * time.Second, timeLimit: 2 * time.Minute, maxCommands: 100, isShort: true}.with(opts)
+}
+
+func (s settings) with(opts []Option) settings {
 	for _, o := range opts {
 		o(&s)
 	}
+	return s
+}
+
+func (s settings) inRealTime() bool { return s.open != nil }
+
+// maxShortWait returns how long short settings wait for a client's timeout, or for a key's expiry.
+func (s settings) maxShortWait() time.Duration { return max(12*time.Second, s.outage) }
+
+// shortFailureTimeout replaces Redis's defaults in short settings. With less, a busy machine would cause failovers.
+const shortFailureTimeout = 3 * time.Second
+
+func (s settings) validate() error {
 	for _, f := range slices.Concat(s.only, s.without) {
-		if !slices.Contains(Faults(), f) {
-			return s, fmt.Errorf("the sweep has no fault %q: choose from %v", f, Faults())
+		if !slices.Contains(allFaults(), f) {
+			return fmt.Errorf("the sweep has no fault %q: choose from %v", f, allFaults())
 		}
 	}
 	if s.outage <= 0 || s.timeLimit <= 0 || s.maxCommands <= 0 {
-		return s, errors.New("sweep.Outage, sweep.TimeLimit and sweep.MaxCommands need values above zero")
+		return errors.New("sweep.Outage, sweep.TimeLimit and sweep.MaxCommands need values above zero")
 	}
-	return s, nil
+	return nil
 }
 
 // kinds returns the faults that the options have chosen.
@@ -73,6 +114,8 @@ func (s settings) kinds() []faultKind {
 		isImplied := len(s.only) == 0
 		if k.name == LoseWrites {
 			isImplied = s.losesWrites
+		} else if k.name.isExpiryOrCancel() {
+			isImplied = s.expiresAndCancels
 		}
 		return (isImplied || slices.Contains(s.only, k.name)) && !slices.Contains(s.without, k.name)
 	})

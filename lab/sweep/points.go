@@ -2,8 +2,8 @@ package sweep
 
 import (
 	"cmp"
-	"fmt"
-	"regexp"
+	"encoding/binary"
+	"hash/fnv"
 	"slices"
 	"strings"
 
@@ -17,67 +17,32 @@ type point struct {
 	node, command string
 	key           string // the first one; of a transaction, that of its first command
 	text          string // as it is typed, shortened
+	fingerprint   fingerprint
 	kind          traffic.Kind
 	inCluster     bool
+	viaAddress    bool // the client has no dialer of the sweep's
 
-	// Set by identify:
-	isKeyed    bool // only commands with this key count as occurrences
-	occurrence int  // from 1
+	isFirst    bool // of the operation
+	wasWaiting bool // the client had sent it before the operation began
+	isAnswered bool
+	refusal    string // the error reply
 }
 
-// matches reports whether a command counts as an occurrence of p.
-func (p point) matches(other point) bool {
-	return p.node == other.node && p.command == other.command && (!p.isKeyed || p.key == other.key)
-}
+// fingerprint has a hash of the whole command, or one for each command of a transaction.
+type fingerprint []uint64
 
-func (p point) occurrencesIn(commands []point) (count int) {
-	for _, other := range commands {
-		if p.matches(other) {
-			count++
-		}
+func hashOf(command tap.Command) uint64 {
+	hash := fnv.New64a()
+	for _, arg := range command.Args {
+		hash.Write(binary.AppendUvarint(nil, uint64(len(arg))))
+		hash.Write(arg)
 	}
-	return count
+	return hash.Sum64()
 }
 
-// differsByKey reports whether commands has p's command with another key. MULTI is sent before its key is known.
-func (p point) differsByKey(commands []point) bool {
-	hasOtherKey := func(other point) bool { return p.matches(other) && p.key != other.key }
-	return p.command != "MULTI" && slices.ContainsFunc(commands, hasOtherKey)
-}
-
-func hasSeveralKeys(commands []point) bool {
-	return slices.ContainsFunc(commands, func(p point) bool { return p.differsByKey(commands) })
-}
-
-// identify numbers the commands of a run. Concurrent commands change their order, so it tells them apart by their keys
-// where a second run has used the same ones.
-func identify(commands, again []point) (points []point) {
-	for i, p := range commands {
-		keyed := p
-		keyed.isKeyed = true
-		p.isKeyed = p.differsByKey(commands) && keyed.occurrencesIn(commands) == keyed.occurrencesIn(again)
-		p.occurrence = p.occurrencesIn(commands[:i+1])
-		points = append(points, p)
-	}
-	return points
-}
-
-// strike is a case: one fault at one command.
-type strike struct {
-	point
-	kind faultKind
-}
-
-// awkwardInNames matches what go test -run or a shell would need escaped.
-var awkwardInNames = regexp.MustCompile(`[^\pL\pN:_-]+`)
-
-// name returns the name of the case's sub-test: "node-1,SET,2,lose-reply".
-func (s strike) name() string {
-	command := s.command
-	if s.isKeyed {
-		command += fmt.Sprintf(" %.40s", s.key)
-	}
-	return fmt.Sprintf("%s,%s,%d,%s", s.node, awkwardInNames.ReplaceAllString(command, "_"), s.occurrence, s.kind.name)
+// beginsWith allows for a transaction that was cut short.
+func (f fingerprint) beginsWith(start fingerprint) bool {
+	return len(f) >= len(start) && slices.Equal(f[:len(start)], start)
 }
 
 // handshakes lists the commands with which libraries connect, discover nodes and check their health.
@@ -89,9 +54,10 @@ func isHandshake(route tap.Route, command tap.Command) bool {
 
 // pointReader finds the points among the commands of one connection.
 type pointReader struct {
-	route     tap.Route
-	inCluster bool
-	multi     *point // of the open transaction
+	route      tap.Route
+	inCluster  bool
+	viaAddress bool
+	multi      *point // of the open transaction
 }
 
 // read returns nil for a command that isn't struck. A transaction is struck at MULTI and at EXEC only.
@@ -101,6 +67,7 @@ func (r *pointReader) read(command tap.Command) *point {
 	}
 	p := &point{node: r.route.Node, command: command.Name, text: story.CommandText(command), inCluster: r.inCluster}
 	p.key, p.kind = traffic.KeyOf(command.Args), traffic.KindOf(command.Args)
+	p.fingerprint, p.viaAddress = fingerprint{hashOf(command)}, r.viaAddress
 	switch {
 	case p.command == "WATCH":
 		p.key, p.kind = command.Arg(1), traffic.Reading
@@ -108,9 +75,10 @@ func (r *pointReader) read(command tap.Command) *point {
 		r.multi = p
 	case r.multi == nil:
 	case p.command == "EXEC" || p.command == "DISCARD":
-		p.key, r.multi = r.multi.key, nil
+		p.key, p.fingerprint, r.multi = r.multi.key, r.multi.fingerprint, nil
 	default:
 		r.multi.key = cmp.Or(r.multi.key, p.key)
+		r.multi.fingerprint = append(r.multi.fingerprint, p.fingerprint...)
 		return nil
 	}
 	return p

@@ -2,52 +2,70 @@ package sweep
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
+	"time"
 
-	"redislab/lab/internal/adopt"
+	"redislab/lab/internal/simtime"
 )
 
-// progress says how far a case has got with its fault.
-type progress int
+// miss is the reason why a case doesn't count. A fault returns it as an error.
+type miss string
 
 const (
-	leftOut progress = iota // by go test -run or -skip
-	notReached
-	unfit
-	struck
+	notReached     miss = "the operation has not reached this command"
+	skipped        miss = "the test has called Skip"
+	deadClientUsed miss = "the dead client was used after c.Run; give the check another client"
+	noSymptom      miss = "the fault has changed no reply"
+	nothingExpires miss = "no key expires within five minutes"
+	noMaster       miss = "the test has taken the master away"
+	noOtherMaster  miss = "no other master can take the slot"
+
+	// Only in real time:
+	unsupported    miss = "this backend can't play the fault"
+	cannotStall    miss = "a client behind an address can't be stalled"
+	cannotCancel   miss = "a child process has no context to cancel"
+	cannotOverlap  miss = "the lab can't see when a child process waits"
+	expiresTooLate miss = "the keys outlast a short outage; run the case by its name"
+	silenceEnded   miss = "the client has not timed out, so the lab has ended the silence; check its read timeout"
 )
 
-// String says why a case doesn't count.
-func (p progress) String() string {
-	if p == unfit {
-		return "the fault would change nothing at this command"
-	}
-	return "the operation has not reached this command"
-}
+func (m miss) Error() string { return string(m) }
 
 // outcome is what one run of the body has shown.
 type outcome struct {
-	progress    progress
+	hasRun      bool // unless go test -run or -skip has left it out
+	hasFailed   bool
 	isNotJudged bool
 	isSoftened  bool
+	miss        miss // "" if the case counts
+	namesakes   int  // how many commands had the name of the one to strike
 
 	// Only of a run without faults:
-	commands   []point
-	hasRival   bool
-	rivalWaits bool // simulated time passes while it runs
+	commands                []point
+	server                  string
+	remark                  string // about errors
+	checksUseClient         bool
+	hasChild, hasOtherChild bool // see Case.Env and Case.OtherEnv
+	hasRival, rivalWaits    bool
+	rivalTook               time.Duration
 }
 
 // Report says what a sweep has covered. Its lists have the names of the cases' sub-tests.
 type Report struct {
-	Cases      map[Fault]int // how often each fault has struck
+	Cases      map[Fault]int // how often each fault has struck and was checked
 	Failed     []string
 	NotJudged  []string
 	NotReached []string // the operation took another path than without faults
 	Softened   []string // see lab.Lab.SoftenedDials
 	LeftOut    int      // by go test -run or -skip
+
+	NotCounted map[string]string // the other cases that prove nothing, each with the reason
+	Notes      []string          // what else limits a pass
 }
 
-// Total returns the number of cases whose fault has struck.
+// Total returns the number of cases that count.
 func (r Report) Total() (total int) {
 	for _, n := range r.Cases {
 		total += n
@@ -55,20 +73,24 @@ func (r Report) Total() (total int) {
 	return total
 }
 
-func (r *Report) add(s strike, o outcome, passed bool) {
+func (r *Report) add(s strike, o outcome) {
 	switch {
-	case o.isNotJudged:
-		r.NotJudged = append(r.NotJudged, s.name())
-	case !passed:
-		r.Failed = append(r.Failed, s.name())
-	case o.progress == leftOut:
+	case !o.hasRun:
 		r.LeftOut++
-	case o.progress == notReached:
-		r.NotReached = append(r.NotReached, s.name())
+		return
+	case o.isNotJudged:
+		r.NotJudged = append(r.NotJudged, s.name)
+	case o.hasFailed:
+		r.Failed = append(r.Failed, s.name)
+	case o.miss == notReached:
+		r.NotReached = append(r.NotReached, s.name)
+	case o.miss != "":
+		r.NotCounted[s.name] = o.miss.Error()
+		return
 	case o.isSoftened:
-		r.Softened = append(r.Softened, s.name())
+		r.Softened = append(r.Softened, s.name)
 	}
-	if o.progress == struck {
+	if o.miss != notReached {
 		r.Cases[s.kind.name]++
 	}
 }
@@ -80,8 +102,10 @@ func (r Report) whyNotJudged() string {
 		return ""
 	case len(r.NotReached) > r.Total():
 		return fmt.Sprintf("%d of %d cases never reached their command, such as %s. "+
-			"Make each run alike: use fixed keys, and keep no state outside of the test's body",
+			"Make each run alike: keep no state outside of the test's body",
 			len(r.NotReached), len(r.NotReached)+r.Total(), r.NotReached[0])
+	case r.Total() == 0 && len(r.NotCounted) > 0:
+		return "no case counts" + r.describeNotCounted()
 	case r.Total()+r.LeftOut == 0:
 		return "none of the chosen faults fits this operation and topology"
 	}
@@ -98,8 +122,11 @@ func (r Report) String() string {
 	case r.Total() == 0 && r.LeftOut > 0:
 		return "no case has run: go test -run or -skip leaves out " + countCases(r.LeftOut)
 	}
+	if r.whyNotJudged() != "" {
+		return notJudged + r.whyNotJudged()
+	}
 	var counts []string
-	for _, f := range Faults() {
+	for _, f := range allFaults() {
 		if r.Cases[f] > 0 {
 			counts = append(counts, fmt.Sprint(r.Cases[f], " ", f))
 		}
@@ -108,11 +135,32 @@ func (r Report) String() string {
 	if len(r.NotReached) > 0 {
 		text += fmt.Sprintf("\n%d more never reached their command, such as %s", len(r.NotReached), r.NotReached[0])
 	}
+	text += r.describeNotCounted()
 	if len(r.Softened) > 0 {
-		text += fmt.Sprintf("\n%s had a softened fault. %s", countCases(len(r.Softened)), adopt.SoftenedDial().En)
+		text += "\n" + countCases(len(r.Softened)) + " had a softened fault. A dial to a silent node timed out at once, " +
+			"or it would have stopped the clock.\nTo test that, " + simtime.SweepInRealTime
 	}
 	if r.LeftOut > 0 {
 		text += fmt.Sprintf("\ngo test -run or -skip leaves out %d more", r.LeftOut)
+	}
+	return strings.Join(append([]string{text}, r.Notes...), "\n")
+}
+
+// maxNamedCases is how many cases a verdict names for each reason. go test -v shows all of them as skipped.
+const maxNamedCases = 3
+
+func (r Report) describeNotCounted() (text string) {
+	byReason := map[string][]string{}
+	for _, name := range slices.Sorted(maps.Keys(r.NotCounted)) {
+		reason := r.NotCounted[name]
+		byReason[reason] = append(byReason[reason], name)
+	}
+	for _, reason := range slices.Sorted(maps.Keys(byReason)) {
+		names := byReason[reason]
+		text += "\nnot counted, because " + reason + ":\n  " + strings.Join(names[:min(len(names), maxNamedCases)], "  ")
+		if len(names) > maxNamedCases {
+			text += fmt.Sprintf("  and %d more", len(names)-maxNamedCases)
+		}
 	}
 	return text
 }

@@ -9,12 +9,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"redislab/lab"
 	"redislab/lab/explore"
 	"redislab/lab/inproc"
 	"redislab/lab/internal/caller"
 	"redislab/lab/internal/testkit"
+	"redislab/lab/proc"
 	"redislab/lab/sweep"
 )
 
@@ -40,6 +42,7 @@ func timeRuns(t *testing.T) {
 			}
 			fmt.Print(runsPrefix, cases, "\n")
 		})
+		t.Run(fmt.Sprint("real", i), func(t *testing.T) { timeRealCases(t, topology, 18/len(topology.Nodes)) })
 		t.Run(fmt.Sprint("search", i), func(t *testing.T) {
 			r := inproc.Search(t, topology, func(t *testing.T, l *lab.Lab) {
 				takesSteps(l, l.Dialer("client"), func(operation func(context.Context) error) error {
@@ -68,17 +71,12 @@ func takesSteps(l *lab.Lab, dial dialer, run func(func(context.Context) error) e
 // BenchmarkAgainstTheSearch reports cases and schedules per CPU-second. Both need a testing.T, so they run in children.
 func BenchmarkAgainstTheSearch(b *testing.B) {
 	rate := func(b *testing.B, name string) float64 {
-		cmd := exec.CommandContext(b.Context(), os.Args[0], "-test.run="+caller.TestPattern("TestManyCases/"+name))
-		cmd.Env = append(os.Environ(), childEnvVar+"=1")
-		out, err := cmd.CombinedOutput()
-		if err != nil {
-			b.Fatalf("%v:\n%s", err, out)
-		}
+		out, cpuTime := runChild(b, name)
 		var runs float64
-		_, count, _ := strings.Cut(string(out), runsPrefix)
-		_, err = fmt.Sscan(count, &runs)
+		_, count, _ := strings.Cut(out, runsPrefix)
+		_, err := fmt.Sscan(count, &runs)
 		testkit.Must(b, err)
-		return runs / (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds()
+		return runs / cpuTime.Seconds()
 	}
 	for i, topology := range timedTopologies() {
 		b.Run(topology.Name, func(b *testing.B) {
@@ -110,4 +108,72 @@ func TestManyCases(t *testing.T) {
 	if growth > maxGrowth {
 		t.Errorf("want at most %d", maxGrowth)
 	}
+}
+
+// timeRealCases is the child process of BenchmarkRealTime. For each fault, it prints the median of a case's whole time,
+// divided by the time in which its lab started.
+func timeRealCases(t *testing.T, topology lab.Topology, rounds int) {
+	var opened time.Time
+	var start time.Duration
+	var fault sweep.Fault
+	ratios := map[sweep.Fault][]float64{}
+	noteEnd := func() {
+		if fault != "" {
+			ratios[fault] = append(ratios[fault], float64(time.Since(opened))/float64(start))
+			ratios["start-ms"] = append(ratios["start-ms"], start.Seconds()*1000)
+		}
+		opened, fault = time.Now(), ""
+	}
+	open := func() (*proc.Backend, error) {
+		noteEnd()
+		return proc.Redis()
+	}
+	for range rounds {
+		inproc.Sweep(t, topology, func(_ *testing.T, l *lab.Lab, c *sweep.Case) {
+			start, fault = time.Since(opened), c.Fault()
+			rdb, other := withoutRetries(l, c), connect(l, l.Dialer("client-rival")) // retries would add the client's pauses
+			c.Rival(func(ctx context.Context) { other.Incr(ctx, "b") })
+			_ = c.Run(func(ctx context.Context) error { return rdb.Incr(ctx, "b").Err() })
+		}, sweep.InRealTime(open), sweep.WithExpiryAndCancel(),
+			sweep.Without(sweep.NoReply, sweep.FreezeMaster, sweep.KillMaster, sweep.KillMasterAfter))
+		noteEnd()
+	}
+	for fault, all := range ratios {
+		slices.Sort(all)
+		fmt.Println(ratioPrefix, fault, all[len(all)/2])
+	}
+}
+
+const ratioPrefix = "ratio:"
+
+// BenchmarkRealTime reports what the cases without a timeout cost on real Redis, in starts of their lab.
+func BenchmarkRealTime(b *testing.B) {
+	if _, err := proc.FindServer(); err != nil {
+		b.Skip(err)
+	}
+	for i, topology := range timedTopologies() {
+		b.Run(topology.Name, func(b *testing.B) {
+			for b.Loop() {
+				out, _ := runChild(b, fmt.Sprint("real", i))
+				for _, line := range strings.Split(out, ratioPrefix)[1:] {
+					var fault string
+					var ratio float64
+					_, err := fmt.Sscan(line, &fault, &ratio)
+					testkit.Must(b, err)
+					b.ReportMetric(ratio, fault)
+				}
+			}
+		})
+	}
+}
+
+// runChild runs a sub-test of timeRuns.
+func runChild(b *testing.B, name string) (output string, cpuTime time.Duration) {
+	cmd := exec.CommandContext(b.Context(), os.Args[0], "-test.run="+caller.TestPattern("TestManyCases/"+name))
+	cmd.Env = append(os.Environ(), childEnvVar+"=1")
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		b.Fatalf("%v:\n%s", err, out)
+	}
+	return string(out), cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
 }

@@ -8,12 +8,14 @@
 //		if l.Master(t).Get("visits") == "2" {
 //			t.Error("one visit was counted twice")
 //		}
-//	}, sweep.KeepGoing())
+//	}, sweep.WithExpiryAndCancel())
 //
 // The manual is lab/SWEEP.md.
 package sweep
 
 import (
+	"flag"
+	"fmt"
 	"testing"
 
 	"redislab/lab"
@@ -27,23 +29,45 @@ type Body func(t *testing.T, l *lab.Lab, c *Case)
 
 // sweeper runs the cases of one sweep.
 type sweeper struct {
-	settings
-	newBackend func() lab.Backend
-	topology   lab.Topology
-	body       Body
+	usual, full settings // which differ only in real time
+	newBackend  func() lab.Backend
+	topology    lab.Topology
+	body        Body
+	selection   selection
+	calm        outcome
+	oldPorts    oldPorts
+}
+
+// attempt is one run of the body.
+type attempt struct {
+	settings settings
+	strike   *strike // nil without faults
+	calm     outcome // of the run without faults
 }
 
 // On implements inproc.Sweep. newBackend is called in each case's bubble, and returns a backend in simulated time.
+// [InRealTime] replaces it.
 func On(t *testing.T, newBackend func() lab.Backend, topology lab.Topology, body Body, opts ...Option) (r Report) {
 	t.Helper()
-	settings, err := newSettings(opts)
-	if err != nil {
+	full := fullSettings(opts)
+	if err := full.validate(); err != nil {
 		t.Fatal(err)
 	}
-	s := sweeper{settings, newBackend, topology, body}
-	defer simtime.PrepareCases(t)()
-	r = s.runCases(t, s.plan(t))
+	s := &sweeper{usual: full, full: full, newBackend: newBackend, topology: topology, body: body}
+	s.selection = selectionBelow(t.Name(), flag.Lookup("test.run").Value.String())
+	if full.inRealTime() {
+		s.usual = shortSettings(opts)
+		t.Cleanup(s.oldPorts.close)
+	} else {
+		defer simtime.PrepareCases(t)()
+	}
+	strikes := s.plan(t)
+	r = s.runCases(t, strikes)
+	r.Notes = s.notes()
 	reason := r.whyNotJudged()
+	if full.inRealTime() && len(s.selection.caseNames()) > 0 && r.LeftOut == len(strikes) {
+		reason = "the operation has no case " + s.selection.caseNames()[0] + " here. Run all cases with -v to see their names"
+	}
 	if reason != "" {
 		t.Errorf("%s%s", notJudged, reason)
 	} else {
@@ -55,66 +79,162 @@ func On(t *testing.T, newBackend func() lab.Backend, topology lab.Topology, body
 // notJudged begins the message about a sweep or a case that proves nothing.
 const notJudged = "not judged: "
 
+// notes returns what the reader of a pass must know, whichever cases have run.
+func (s *sweeper) notes() (notes []string) {
+	if s.calm.remark != "" {
+		notes = append(notes, "even without faults, "+s.calm.remark)
+	}
+	if s.full.inRealTime() {
+		note := "in real time on " + s.calm.server
+		if len(s.selection.caseNames()) == 0 {
+			note += fmt.Sprintf(", with short outages (%s)", s.usual.outage)
+		}
+		notes = append(notes, note)
+	}
+	if !s.full.expiresAndCancels && len(s.full.only) == 0 {
+		notes = append(notes, "not tried: keys that expire and contexts that end; add sweep.WithExpiryAndCancel()")
+	}
+	return notes
+}
+
 // plan runs the body without faults, and returns the cases. It ends the test if that run fails.
-func (s sweeper) plan(t *testing.T) (strikes []strike) {
+func (s *sweeper) plan(t *testing.T) (strikes []strike) {
 	t.Helper()
-	calm := s.runWithoutFaults(t)
-	var again []point
-	if hasSeveralKeys(calm.commands) {
+	s.calm = s.runWithoutFaults(t)
+	again := s.calm.commands
+	if needsSecondRun(s.calm.commands) {
 		again = s.runWithoutFaults(t).commands
 	}
-	for _, p := range identify(calm.commands, again) {
-		for _, kind := range s.kinds() {
-			if kind.fits(p, calm) {
-				strikes = append(strikes, strike{p, kind})
+	kinds, uses := s.full.kinds(), map[string]int{}
+	for _, target := range identify(s.calm.commands, again) {
+		for _, kind := range kinds {
+			if kind.canStrike(target.point, s.calm) {
+				strikes = append(strikes, strike{target, kind, uniqueName(target.label+","+string(kind.name), uses)})
 			}
 		}
 	}
 	return strikes
 }
 
-// runWithoutFaults uses no sub-test, so that it also runs if go test -run selects a single case.
-func (s sweeper) runWithoutFaults(t *testing.T) (o outcome) {
+// runWithoutFaults also runs if go test -run selects a single case. A bubble has a clean-up of its own. Real time needs
+// a sub-test for that, with a name that -run lets through.
+func (s *sweeper) runWithoutFaults(t *testing.T) (o outcome) {
 	t.Helper()
-	s.runCase(t, nil, &o)
+	calm := attempt{settings: s.usual}
+	if !s.full.inRealTime() {
+		leftovers := s.runBody(t, calm, &o)
+		if leftovers != "" {
+			t.Fatal(notJudged + "even without faults, " + leftovers)
+		}
+		return o
+	}
+	for _, name := range s.selection.namesFor("without-faults") {
+		if !t.Run(name, func(t *testing.T) { s.runBody(t, calm, &o) }) {
+			t.FailNow()
+		}
+		if o.hasRun {
+			return o
+		}
+	}
+	t.Fatal(notJudged + "go test -run or -skip leaves out the sub-test without-faults, which finds the commands")
 	return o
 }
 
-func (s sweeper) runCases(t *testing.T, strikes []strike) (r Report) {
+func (s *sweeper) runCases(t *testing.T, strikes []strike) (r Report) {
 	t.Helper()
-	r.Cases = map[Fault]int{}
-	for _, next := range strikes {
+	r.Cases, r.NotCounted = map[Fault]int{}, map[string]string{}
+	pace, strayNames := newPace(t, len(strikes)), s.selection.strayNames(strikes)
+	for i, next := range strikes {
+		announce := func(t *testing.T) bool { return !s.full.inRealTime() || pace.mayBegin(t, i, next.name) }
 		var o outcome
-		passed := t.Run(next.name(), func(t *testing.T) {
-			defer logRerun(t)
-			s.runCase(t, &next, &o)
-			if o.progress != struck {
-				t.Skip(o.progress)
+		for _, name := range next.namesFor(strayNames) {
+			o = s.runCase(t, name, next, announce)
+			if o.hasRun {
+				break
 			}
-		})
-		r.add(next, o, passed)
-		if !passed && !s.keepsGoing {
+		}
+		r.add(next, o)
+		if o.hasFailed && !s.full.keepsGoing || pace.isOutOfTime {
 			break
 		}
 	}
 	return r
 }
 
-// runCase runs the body in a new lab. A failure ends the goroutine, so the outcome is a parameter.
-func (s sweeper) runCase(t *testing.T, at *strike, o *outcome) {
+// runCase runs a case as a sub-test, and makes further attempts where one proves too little.
+func (s *sweeper) runCase(t *testing.T, name string, at strike, mayBegin func(*testing.T) bool) outcome {
 	t.Helper()
-	o.progress = notReached
-	simtime.Run(t, simtime.Case, 1, func(t *testing.T) {
-		l := lab.Run(t, s.topology, s.newBackend(), s.labOptions...)
-		c := newCase(t, l, s.settings, at)
-		t.Cleanup(func() { *o = c.finish() })
+	rerun := "To run only this case: go test -run " + say.ShellWords(caller.TestPattern(t.Name()+"/"+at.name))
+	try := func(name string, settings settings) (o outcome) {
+		passed := t.Run(name, func(t *testing.T) {
+			o = outcome{hasRun: true, miss: notReached, isNotJudged: true} // until the body has ended
+			if mayBegin(t) {
+				t.Cleanup(func() { logVerdict(t, o, rerun) })
+				s.runAttempt(t, attempt{settings, &at, s.calm}, &o)
+			}
+		})
+		o.hasFailed = !passed
+		return o
+	}
+	settings, confirms := s.usual, s.full.inRealTime() && s.selection.names(name)
+	if confirms {
+		settings = s.full
+	}
+	o := try(name, settings)
+	if !o.hasFailed && o.miss == notReached && at.mayHaveChangedKey(o.namesakes) {
+		at.target = at.byPosition()
+		o = try(name+"/by-position", settings)
+	}
+	if confirms && o.hasRun && !o.hasFailed && at.kind.name.hasOutage() { // real time may have made the finding itself
+		short := try(name+"/short-outage", s.usual)
+		if short.hasFailed {
+			return short
+		}
+	}
+	return o
+}
+
+func (s *sweeper) runAttempt(t *testing.T, a attempt, o *outcome) {
+	t.Helper()
+	obstacle := a.strike.obstacle(a.calm)
+	if obstacle != "" {
+		*o = outcome{hasRun: true, miss: obstacle}
+		return
+	}
+	leftovers := s.runBody(t, a, o)
+	if leftovers != "" {
+		t.Error(leftovers)
+	}
+}
+
+// runBody runs the body in a new lab. The test's clean-up sets the outcome. In simulated time, runBody describes the
+// goroutines that outlive the body.
+func (s *sweeper) runBody(t *testing.T, a attempt, o *outcome) (leftovers string) {
+	t.Helper()
+	run := func(t *testing.T, l *lab.Lab) {
+		c := newCase(t, l, a)
+		t.Cleanup(func() {
+			*o = c.finish()
+			s.oldPorts.keep(c.gateways.retire())
+		})
+		defer c.checks.end()
 		s.body(t, l, c)
+	}
+	if a.settings.inRealTime() {
+		run(t, startInRealTime(t, s.topology, a.settings))
+		return ""
+	}
+	return simtime.RunCase(t, func(t *testing.T) {
+		run(t, lab.Run(t, s.topology, s.newBackend(), a.settings.labOptions...))
 	})
 }
 
-func logRerun(t *testing.T) {
+func logVerdict(t *testing.T, o outcome, rerun string) {
 	if t.Failed() {
-		logPlain(t, "To run only this case: go test -run "+say.ShellWords(caller.TestPattern(t.Name())))
+		logPlain(t, rerun)
+	} else if o.miss != "" && !t.Skipped() {
+		logPlain(t, "not counted: "+o.miss.Error())
+		t.SkipNow()
 	}
 }
 

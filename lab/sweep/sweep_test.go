@@ -315,3 +315,48 @@ func TestSoftenedFaultIsReported(t *testing.T) {
 	}, sweep.Only(sweep.LoseRequest, sweep.LoseReply))
 	testkit.Match(t, "report", r, "survived 2 cases…\n1 case had a softened fault. …")
 }
+
+func TestRivalRunsAfterADeliveredReply(t *testing.T) {
+	got := observe(t, lab.Single(), func(t *testing.T, l *lab.Lab, c *sweep.Case) (order string) {
+		rdb := withoutRetries(l, c)
+		c.Rival(func(context.Context) { order += "the rival sees " + l.Master(t).Get("n") })
+		_ = c.Run(func(ctx context.Context) error {
+			n := rdb.Incr(ctx, "n").Val()
+			order += fmt.Sprint(", the client gets ", n)
+			return nil
+		})
+		return order
+	}, sweep.Only(sweep.RivalAfterReply))
+	testkit.Equal(t, "order", got["node-1,INCR,1,rival-after-reply"], "the rival sees 1, the client gets 1")
+}
+
+func TestWaitingCommandIsStruckAtItsReply(t *testing.T) {
+	got := observe(t, lab.Single(), func(t *testing.T, l *lab.Lab, c *sweep.Case) string {
+		done := make(chan string, 1)
+		go work(t.Context(), withoutRetries(l, c), func(job string) { done <- job })
+		_ = c.Run(func(ctx context.Context) error { return l.Master(t).Client().RPush(ctx, "jobs", "a").Err() })
+		return fmt.Sprint(len(done), " done")
+	}, sweep.Only(sweep.LoseRequest, sweep.LoseReply))
+	testkit.Equal(t, "jobs", got, map[string]string{
+		"node-1,waiting_BRPOP,1,lose-reply": "0 done", "node-1,BRPOP,1,lose-request": "1 done",
+	})
+}
+
+func TestExpiryAndCancel(t *testing.T) {
+	body := func(t *testing.T, l *lab.Lab, c *sweep.Case) string {
+		rdb := withoutRetries(l, c)
+		err := c.Run(func(ctx context.Context) error {
+			pipe := rdb.Pipeline()
+			pipe.Set(ctx, "hits", 5, time.Minute)
+			pipe.Incr(ctx, "hits")
+			_, err := pipe.Exec(ctx)
+			return cmp.Or(err, ctx.Err())
+		})
+		return brief(err) + " " + rdb.Get(t.Context(), "hits").Val()
+	}
+	got := observe(t, lab.Single(), body, sweep.Without(sweep.Faults()...), sweep.WithExpiryAndCancel())
+	testkit.Equal(t, "error and value", got, map[string]string{
+		"node-1,SET,1,cancel-context": "context 6", "node-1,INCR,1,cancel-context": "context 6",
+		"node-1,INCR,1,expire-keys": "ok 1",
+	})
+}

@@ -1,21 +1,26 @@
 package sweep
 
 import (
-	"errors"
+	"cmp"
 	"fmt"
+	"slices"
+	"strings"
 	"sync"
 	"time"
 
-	"redislab/lab"
 	"redislab/lab/internal/lists"
+	"redislab/lab/internal/simtime"
 	"redislab/lab/internal/tap"
+	"redislab/lab/internal/traffic"
 	"redislab/lab/say"
+	"redislab/node/resp"
 )
 
 // maxCommandsAtOnce is how many commands an operation may send, beyond its limit, while no simulated time passes.
 const maxCommandsAtOnce = 10_000
 
-// trigger counts the commands of an operation on all its connections, and picks the one to strike.
+// trigger counts the commands of an operation on all its connections, and picks the one to strike. Its lock also guards
+// the points.
 type trigger struct {
 	strike      *strike // nil without faults
 	maxCommands int
@@ -23,11 +28,20 @@ type trigger struct {
 	mu          sync.Mutex
 	isArmed     bool
 	seen        []*point // only without faults
-	occurrences int      // of the strike's command
+	occurrences int      // of the strike's trait
 	lastAt      time.Time
-	sinceLastAt int // commands
-	progress    progress
-	text        say.Text // of the fault, once it has struck
+	sinceLastAt int    // commands
+	loginError  string // the latest one
+	fault       playedFault
+}
+
+// playedFault is what has become of a case's fault.
+type playedFault struct {
+	hasStruck, hasSymptom bool
+	node                  string
+	text                  say.Text
+	miss                  miss
+	namesakes             int // see outcome
 }
 
 func (g *trigger) setArmed(isArmed bool) {
@@ -36,13 +50,17 @@ func (g *trigger) setArmed(isArmed bool) {
 	g.isArmed = isArmed
 }
 
-// count returns the command's point if the fault strikes there. It returns an error if the operation exceeds a limit.
-func (g *trigger) count(r *pointReader, command tap.Command) (*point, error) {
+// noteCommand returns the command's point, or nil if it has none. It returns an error if the operation exceeds a limit.
+func (g *trigger) noteCommand(r *pointReader, command tap.Command) (p *point, strikes bool, err error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	p := r.read(command)
-	if p == nil || !g.isArmed {
-		return nil, nil
+	p = r.read(command)
+	if p == nil {
+		return nil, false, nil
+	}
+	if !g.isArmed {
+		p.wasWaiting = p.kind == traffic.Blocking
+		return p, false, nil
 	}
 	if time.Now().After(g.lastAt) {
 		g.lastAt, g.sinceLastAt = time.Now(), 0
@@ -50,19 +68,69 @@ func (g *trigger) count(r *pointReader, command tap.Command) (*point, error) {
 	g.sinceLastAt++
 	switch {
 	case g.sinceLastAt > g.maxCommands+maxCommandsAtOnce:
-		return nil, fmt.Errorf("the operation repeats %s without a pause, which stops the clock. Sleep between tries", p.text)
-	case len(g.seen) == g.maxCommands:
-		return nil, fmt.Errorf("the operation sends more than %d commands. Sweep a smaller input, or raise sweep.MaxCommands",
-			g.maxCommands)
-	case g.strike == nil:
-		g.seen = append(g.seen, p)
-	case g.strike.matches(*p):
-		g.occurrences++
-		if g.occurrences == g.strike.occurrence {
-			return p, nil
-		}
+		return p, false, fmt.Errorf("the operation repeats %s without a pause, which stops the clock. Sleep between tries.\n"+
+			"If you can't change that, %s", p.text, simtime.SweepInRealTime)
+	case len(g.seen) >= g.maxCommands:
+		return p, false, fmt.Errorf("the operation sends more than %d commands. "+
+			"Sweep a smaller input, or raise sweep.MaxCommands", g.maxCommands)
 	}
-	return nil, nil
+	return p, g.count(p), nil
+}
+
+// noteReply reports whether the fault strikes at a command that has been waiting. p may be nil.
+func (g *trigger) noteReply(p *point, reply resp.Value) (strikes bool) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	refusal := ""
+	if reply.Err() != nil {
+		refusal = reply.Text
+	}
+	if isLoginError(refusal) {
+		g.loginError = refusal
+	}
+	if g.isArmed && g.fault.hasStruck && hasError(reply, g.strike.kind.name.symptoms()) {
+		g.fault.hasSymptom = true
+	}
+	if p == nil || !g.isArmed {
+		return false
+	}
+	p.isAnswered, p.refusal = true, refusal
+	if !p.wasWaiting {
+		return false
+	}
+	p.command = "waiting " + p.command // so the operation's own commands keep their numbers
+	return g.count(p)
+}
+
+func isLoginError(text string) bool {
+	code, _, _ := strings.Cut(text, " ")
+	return code == "NOAUTH" || code == "WRONGPASS"
+}
+
+// hasError also finds the errors inside a transaction's reply, and those that a script's error quotes.
+func hasError(reply resp.Value, codes []string) bool {
+	if reply.Err() != nil {
+		return slices.ContainsFunc(codes, func(code string) bool { return strings.Contains(reply.Text, code) })
+	}
+	return slices.ContainsFunc(reply.Items, func(item resp.Value) bool { return hasError(item, codes) })
+}
+
+// count reports whether the fault strikes at a command. The caller holds g.mu.
+func (g *trigger) count(p *point) bool {
+	if g.strike == nil {
+		p.isFirst = len(g.seen) == 0
+		g.seen = append(g.seen, p)
+		return false
+	}
+	if p.command != g.strike.command {
+		return false
+	}
+	g.fault.namesakes++
+	if g.fault.hasStruck || g.strike.stable.of(*p) != g.strike.trait {
+		return false
+	}
+	g.occurrences++
+	return g.occurrences == g.strike.occurrence
 }
 
 // begin records that the fault strikes, and adds it to faults. It reports false if the operation is over already.
@@ -72,22 +140,28 @@ func (g *trigger) begin(p *point, faults *sync.WaitGroup) (point, bool) {
 	defer g.mu.Unlock()
 	if g.isArmed {
 		format := g.strike.kind.text
-		g.progress, g.text = struck, say.Textf(format.En, format.Zh, p.text)
+		g.fault.hasStruck, g.fault.node, g.fault.text = true, p.node, say.Textf(format.En, format.Zh, p.text)
 		faults.Add(1)
 	}
 	return *p, g.isArmed
 }
 
-func (g *trigger) noteUnfit() {
+func (g *trigger) noteMiss(m miss) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.progress = unfit
+	g.fault.miss = m
 }
 
-func (g *trigger) result() (progress, say.Text) {
+func (g *trigger) result() playedFault {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return g.progress, g.text
+	fault := g.fault
+	if !fault.hasStruck {
+		fault.miss = notReached
+	} else if !fault.hasSymptom && g.strike.kind.name.symptoms() != nil {
+		fault.miss = cmp.Or(fault.miss, noSymptom)
+	}
+	return fault
 }
 
 func (g *trigger) commands() []point {
@@ -96,64 +170,8 @@ func (g *trigger) commands() []point {
 	return lists.Map(g.seen, func(p *point) point { return *p })
 }
 
-var errUnreadable = errors.New("the sweep can't follow the client's commands after CLIENT REPLY or MONITOR, " +
-	"or under TLS of its own. For TLS, use sweep.Lab(lab.WithTLS())")
-
-// watch shows the trigger the commands of a connection.
-func (c *Case) watch(conn *tap.Conn) {
-	node := c.lab.Node(conn.Node) // nil for the endpoint
-	reader := &pointReader{route: conn.Route, inCluster: node != nil && node.Spec().Cluster}
-	conn.Observe(tap.Observer{Unreadable: func() { c.abort(errUnreadable) }})
-	conn.Act(func(command tap.Command) (action tap.Action) {
-		p, err := c.trigger.count(reader, command)
-		apply := func() { c.applyFault(conn, p) }
-		switch {
-		case err != nil:
-			c.abort(err)
-		case c.client.loses(command):
-			action.Before = func() {
-				time.Sleep(time.Millisecond) // so that the outage ends, even for a client that retries at once
-				conn.Break()
-			}
-		case p == nil:
-		case c.strike.kind.moment == onTheWay:
-			action.Before = apply
-		case c.strike.kind.moment == beforeReply:
-			action.After = apply
-		default:
-			apply()
-		}
-		c.client.awaitTurn(conn, !isHandshake(conn.Route, command) && !command.IsSubscription())
-		return action
-	})
+func (g *trigger) loginRefusal() string {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.loginError
 }
-
-// errUnfit is the error of a fault that would change nothing at its command.
-var errUnfit = errors.New("the fault doesn't fit")
-
-func (c *Case) applyFault(conn *tap.Conn, p *point) {
-	at, ok := c.trigger.begin(p, &c.faults)
-	if !ok {
-		if c.strike.kind.moment == beforeReply {
-			conn.Break() // the tap has withheld the reply already
-		}
-		return
-	}
-	defer c.faults.Done()
-	letOthersRun() // the earlier commands of a pipeline get their replies
-	_, text := c.trigger.result()
-	c.lab.NoteText("", lab.EventFault, text, map[string]string{"kind": "sweep", "from": ClientName, "to": at.node})
-	c.noteResult(c.strike.kind.apply(hit{c, conn, at}))
-}
-
-// noteResult handles the error of a fault, or of its repair.
-func (c *Case) noteResult(err error) {
-	if errors.Is(err, errUnfit) {
-		c.trigger.noteUnfit()
-	} else if err != nil {
-		c.abort(fmt.Errorf("the lab could not play the fault %s: %w", c.Fault(), err))
-	}
-}
-
-// letOthersRun returns when all other goroutines wait, since only then simulated time passes.
-func letOthersRun() { time.Sleep(time.Nanosecond) }

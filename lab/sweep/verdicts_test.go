@@ -142,5 +142,6 @@ func TestStoppedClockIsNotJudged(t *testing.T) {
 			})
 		}
 		wg.Wait()
-	})), "not judged: TestStoppedClockIsNotJudged/node-1,INCR,1,lose-request hangs", "holds this lock")
+	})), "not judged: TestStoppedClockIsNotJudged/node-1,INCR,1,lose-request hangs", "holds this lock",
+		"inproc.Sweep(t, topology, body, sweep.InRealTime(inproc.Open))")
 }

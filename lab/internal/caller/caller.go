@@ -17,7 +17,7 @@ func CalledLabMethod() (method string, at runtime.Frame) {
 	frames := runtime.CallersFrames(calls[:runtime.Callers(2, calls)])
 	for {
 		f, more := frames.Next()
-		isSweepDialer := f.Function == "redislab/lab/sweep.(*Case).Dialer"
+		isSweepDialer := strings.HasPrefix(f.Function, "redislab/lab/sweep.(*Case).")
 		if !strings.HasPrefix(f.Function, "redislab/lab.") && !isSweepDialer {
 			return method, f
 		}

@@ -12,6 +12,7 @@ import (
 // Activity is what the clients in a bubble have done. With it, the watchdog can tell a stuck client from a long test.
 // It is safe for concurrent use, and a nil Activity records nothing.
 type Activity struct {
+	isSweep   atomic.Bool
 	successes atomic.Int64
 	failure   atomic.Pointer[string] // of the latest command; nil if that has worked
 
@@ -28,6 +29,9 @@ func ActivityOf(t testing.TB) *Activity {
 	a, _ := found.(*Activity)
 	return a
 }
+
+// IsSweep reports whether the bubble is a case of a sweep.
+func (a *Activity) IsSweep() bool { return a != nil && a.isSweep.Load() }
 
 // NoteSuccess records that a command has worked.
 func (a *Activity) NoteSuccess() {

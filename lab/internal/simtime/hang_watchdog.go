@@ -73,11 +73,8 @@ func startWatchdog(t *testing.T, interval checkInterval, limits wallLimits) (w *
 	go func() {
 		defer close(ended)
 		hang := w.watch()
-		if strings.HasPrefix(hang, StandsStill) {
-			hang += "\n\n" + RealTimeHint
-		}
 		if hang != "" {
-			panic(limits.verdict + w.testName + " hangs: " + hang)
+			panic(w.describeHang(hang))
 		}
 	}()
 	return w, func() {
@@ -200,7 +197,8 @@ func (w *hangWatchdog) findBlockers() (blockers []string, alive bool) {
 	for _, g := range active {
 		if place := userStackFrames(g.frames); !seen[place] {
 			seen[place] = true
-			blockers = append(blockers, fmt.Sprintf("%s waits (%s)\n  %s\n  %s", g.name, g.state, place, brokenSimulationRule(g.state, g.frames)))
+			rule := w.advice().brokenSimulationRule(g.state, g.frames)
+			blockers = append(blockers, fmt.Sprintf("%s waits (%s)\n  %s\n  %s", g.name, g.state, place, rule))
 		}
 	}
 	return blockers, false
@@ -249,7 +247,7 @@ const adoptAdvice = "  Lab.Adopt prevents that, if it gets the client before its
 	"  client dials as soon as it is made: then let a millisecond pass before the first fault."
 
 // brokenSimulationRule returns the rule in package inproc's comment that is broken by a goroutine in this state.
-func brokenSimulationRule(state, frames string) string {
+func (a advice) brokenSimulationRule(state, frames string) string {
 	isLock := strings.HasPrefix(state, "sync.") || strings.HasPrefix(state, "semacquire")
 	isSystem := strings.HasPrefix(state, "IO wait") || strings.HasPrefix(state, "syscall")
 	switch caller := firstCaller(frames); {
@@ -276,7 +274,8 @@ func brokenSimulationRule(state, frames string) string {
 		return "This server listens on a real socket, as with httptest.NewServer or net.Listen. Give it a listener from Lab.Listen, and give its clients\n" +
 			"  Lab.Dialer. `go doc redislab/lab Lab.Listen` has an example."
 	case isSystem:
-		return "This is a real connection or file, which can't be waited for in simulated time. Give the client the lab's dialer, Lab.Dialer."
+		return "This is a real connection or file, which can't be waited for in simulated time. " +
+			"Give the client the lab's dialer, " + a.dialer + "."
 	}
 	return "This channel or timer was made outside of the bubble. Make channels, timers and clients inside it."
 }

@@ -122,7 +122,7 @@ func TestWatchdogNamesRealListener(t *testing.T) {
 func TestOldGoRedisGetsAdviceToUpgrade(t *testing.T) {
 	frames := "github.com/redis/go-redis/v9.(*hooksMixin).dialHook(0x1)\n" +
 		"\t/mod/github.com/redis/go-redis/v9@v9.7.0/redis.go:179 +0x1"
-	got := brokenSimulationRule("sync.Mutex.Lock", frames)
+	got := new(advice).brokenSimulationRule("sync.Mutex.Lock", frames)
 	if !strings.Contains(got, "Upgrade") {
 		t.Errorf("got %q, want the advice to upgrade", got)
 	}
@@ -140,7 +140,7 @@ func TestLockIsBlamedOnItsLibrary(t *testing.T) {
 	} {
 		frames := "sync.(*Mutex).Lock(...)\n\t" + stdlibDir() + "sync/mutex.go:46\n" + function + "(0x1)\n\t/src/a.go:1 +0x1\n" +
 			"github.com/redis/go-redis/v9.(*Client).Process(0x1)\n\t/src/b.go:1 +0x1"
-		if got := brokenSimulationRule("sync.Mutex.Lock", frames); !strings.Contains(got, want) {
+		if got := new(advice).brokenSimulationRule("sync.Mutex.Lock", frames); !strings.Contains(got, want) {
 			t.Errorf("%s: got %q, want %q in it", function, got, want)
 		}
 	}

@@ -47,7 +47,6 @@ const (
 	Worker                 // no simulated time yet: body runs jobs in the next two modes, and the process does nothing else
 	BubbleJob              // a bubble whose watchdog gives up soon
 	ProcessJob             // process time; see WantsProcessTime
-	Case                   // one of many bubbles in a row; see PrepareCases
 )
 
 // How long simulated time continues after a test's clean-up, so that the timers and goroutines of clients can end.
@@ -78,8 +77,6 @@ func Run(t *testing.T, mode Mode, seed int64, body func(t *testing.T)) {
 		runWorker(t, body)
 	case BubbleJob:
 		runWatched(t, workerCheckInterval, scheduleLimits(), body)
-	case Case:
-		runWatched(t, defaultCheckInterval, caseLimits(), body)
 	case ProcessJob:
 		runtime.GC() // see runWorker
 		t.Cleanup(func() { time.Sleep(processDrainTime) })
@@ -92,27 +89,46 @@ func Run(t *testing.T, mode Mode, seed int64, body func(t *testing.T)) {
 	}
 }
 
+// RunCase runs one of a sweep's many bubbles; see PrepareCases. It describes the goroutines that outlive body, if any.
+func RunCase(t *testing.T, body func(t *testing.T)) (leftovers string) {
+	t.Helper()
+	seedGlobalRand(1)
+	return runBubble(t, defaultCheckInterval, caseLimits(), func(t *testing.T) {
+		ActivityOf(t).isSweep.Store(true)
+		body(t)
+	})
+}
+
 func runWatched(t *testing.T, interval checkInterval, limits wallLimits, body func(t *testing.T)) {
+	t.Helper()
+	leftovers := runBubble(t, interval, limits, body)
+	if leftovers != "" {
+		t.Error(leftovers)
+	}
+}
+
+func runBubble(t *testing.T, interval checkInterval, limits wallLimits, body func(t *testing.T)) (leftovers string) {
 	t.Helper()
 	initProcessGlobals()
 	watchdog, stop := startWatchdog(t, interval, limits)
 	defer stop()
 	if interval != workerCheckInterval { // a worker must end, or its leftovers would reach the next schedule
-		defer failForLeftovers(t, watchdog)
+		defer recoverLeftovers(watchdog, &leftovers)
 	}
 	synctest.Test(t, func(t *testing.T) {
 		t.Cleanup(func() { time.Sleep(bubbleDrainTime) }) // registered first, so done last
 		t.Cleanup(watchdog.countSimulatedSeconds())
 		body(t)
 	})
+	return ""
 }
 
-// failForLeftovers turns synctest's panic about goroutines that outlive a test into a failure that names them.
+// recoverLeftovers turns synctest's panic about goroutines that outlive a test into a text that names them.
 // Defer it.
-func failForLeftovers(t *testing.T, w *hangWatchdog) {
+func recoverLeftovers(w *hangWatchdog, text *string) {
 	reason := recover()
 	if err, ok := reason.(error); ok && strings.Contains(err.Error(), "blocked goroutines remain") {
-		t.Error(w.describeLeftovers())
+		*text = w.describeLeftovers() + w.advice().leftovers
 	} else if reason != nil {
 		panic(reason)
 	}
@@ -160,7 +176,7 @@ func makeDeterministic(setenv func(name, value string)) (undo func()) {
 	}
 }
 
-// PrepareCases makes the process run many bubbles in the mode Case fast and alike, until undo is called.
+// PrepareCases makes the process run the bubbles of RunCase fast and alike, until undo is called.
 func PrepareCases(t *testing.T) (undo func()) {
 	undoDeterminism := makeDeterministic(t.Setenv)
 	tempDir := os.Getenv("TMPDIR")

@@ -103,8 +103,7 @@ func (w *hangWatchdog) findRetryLoop(failure string) string {
 	}
 	return "a loop retries without a pause:\n  " + strings.Join(distinct(places), "\n  ") +
 		"\nThe last error: " + failure +
-		"\nSimulated time passes only while every goroutine waits, so sleep between tries." +
-		"\nIf the loop is a library's, let its tries take time with the fault `delay client * 1ms`, or use inproc.Run."
+		"\nSimulated time passes only while every goroutine waits, so sleep between tries.\n" + w.advice().retryLoop
 }
 
 // describeLeftovers says which goroutines and clients have outlived the test.

@@ -122,6 +122,7 @@ const (
 // How much of commands and replies a line shows.
 const (
 	maxWordWidth    = 20
+	maxKeyWidth     = 30
 	maxScriptWidth  = 6
 	maxCommandWidth = 36
 	maxReplyWidth   = 24
@@ -133,7 +134,9 @@ func CommandText(c tap.Command) string {
 	name, text := c.Name, c.Name
 	for i, arg := range c.Args[1:] {
 		next := word(string(arg[:min(len(arg), 8*maxWordWidth)]))
-		if i == 0 && strings.HasPrefix(name, "EVALSHA") {
+		if len(arg) > maxWordWidth && string(arg) == traffic.KeyOf(c.Args) {
+			next = quote(shortenKey(string(arg)))
+		} else if i == 0 && strings.HasPrefix(name, "EVALSHA") {
 			next = shorten(next, maxScriptWidth)
 		} else if i == 0 && strings.HasPrefix(name, "EVAL") || i == 1 && name == "SCRIPT" {
 			next = "(script)"
@@ -147,8 +150,18 @@ func CommandText(c tap.Command) string {
 }
 
 // word returns an argument as it is typed, shortened.
-func word(arg string) string {
-	arg = shorten(arg, maxWordWidth)
+func word(arg string) string { return quote(shorten(arg, maxWordWidth)) }
+
+// shortenKey leaves out the middle, since long keys often differ only at their end.
+func shortenKey(key string) string {
+	runes := []rune(key)
+	if len(runes) <= maxKeyWidth {
+		return key
+	}
+	return string(runes[:maxKeyWidth/2]) + "…" + string(runes[len(runes)-maxKeyWidth/2:])
+}
+
+func quote(arg string) string {
 	if arg == "" || strings.ContainsFunc(arg, func(r rune) bool { return r == ' ' || !strconv.IsPrint(r) }) {
 		return strconv.Quote(arg)
 	}

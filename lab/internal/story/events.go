@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/node/event"
@@ -100,4 +101,21 @@ func eventLines(events []view.Event, nameAt func(addr string) string) (lines []v
 		lines = append(lines, line)
 	}
 	return lines
+}
+
+// SweepFaultFields returns the fields of the event with which a sweep announces its fault.
+func SweepFaultFields(client, node string) map[string]string {
+	return map[string]string{"kind": "sweep", "from": client, "to": node}
+}
+
+// Focus is the fault that a story is about. The zero value stands for its first fault.
+type Focus struct {
+	Seq    uint64 // of the fault's event
+	Client string // that the fault has struck
+}
+
+// SweepFault finds the fault of a sweep among the events, which may also have faults of the test's own.
+func SweepFault(events []view.Event) Focus {
+	e := lists.First(events, func(e view.Event) bool { return e.Kind == view.EventFault && e.Fields["kind"] == "sweep" })
+	return Focus{e.Seq, e.Fields["from"]}
 }

@@ -12,11 +12,11 @@ import (
 const maxShortLines = 12
 
 // Short returns the most telling lines of a story, with their times since began. It first leaves out the steps of
-// failovers and the idle waits, and then the oldest lines. It keeps all faults, the commands around the first fault,
+// failovers and the idle waits, and then the oldest lines. It keeps all faults, the commands around the focus,
 // and the last command of each client at each node, even if the story gets longer than usual.
-func Short(lines []view.StoryLine, began time.Time) (texts []string) {
+func Short(lines []view.StoryLine, began time.Time, focus Focus) (texts []string) {
 	lines = withoutDetails(lines)
-	isOmitted := chooseOmitted(lines)
+	isOmitted := chooseOmitted(lines, focus)
 	gap := 0
 	for i, line := range lines {
 		switch {
@@ -55,8 +55,8 @@ func withoutDetails(lines []view.StoryLine) (kept []view.StoryLine) {
 }
 
 // chooseOmitted marks the oldest lines that aren't essential, until the rest is short. Each gap takes one line.
-func chooseOmitted(lines []view.StoryLine) []bool {
-	isEssential, isOmitted := essentialLines(lines), make([]bool, len(lines))
+func chooseOmitted(lines []view.StoryLine, focus Focus) []bool {
+	isEssential, isOmitted := essentialLines(lines, focus), make([]bool, len(lines))
 	length := len(lines)
 	for i := 0; i < len(lines)-1 && length > maxShortLines; i++ {
 		isOmitted[i] = !isEssential[i]
@@ -70,7 +70,7 @@ func chooseOmitted(lines []view.StoryLine) []bool {
 // linesAfterFault is how many lines show the effect of the first fault.
 const linesAfterFault = 3
 
-func essentialLines(lines []view.StoryLine) []bool {
+func essentialLines(lines []view.StoryLine, focus Focus) []bool {
 	type route struct{ client, node string }
 	isEssential, hasLine := make([]bool, len(lines)), map[route]bool{}
 	firstFault := len(lines)
@@ -78,7 +78,7 @@ func essentialLines(lines []view.StoryLine) []bool {
 		r := route{line.Client, line.Node}
 		isEssential[i] = line.Kind == view.StoryFault || line.Client != "" && !hasLine[r]
 		hasLine[r] = true
-		if line.Kind == view.StoryFault {
+		if line.Kind == view.StoryFault && line.Seq >= focus.Seq {
 			firstFault = i
 		}
 	}
@@ -89,5 +89,23 @@ func essentialLines(lines []view.StoryLine) []bool {
 			left--
 		}
 	}
+	if focus.Client != "" {
+		for _, i := range nearestCommands(lines, firstFault, focus.Client) {
+			isEssential[i] = true
+		}
+	}
 	return isEssential
+}
+
+// nearestCommands returns the indexes of a client's commands just before and after a fault. Those of a rival may stand
+// in between.
+func nearestCommands(lines []view.StoryLine, fault int, client string) []int {
+	var own []int
+	for i, line := range lines {
+		if line.Client == client {
+			own = append(own, i)
+		}
+	}
+	at, _ := slices.BinarySearch(own, fault)
+	return own[max(0, at-linesAfterFault):min(len(own), at+linesAfterFault)]
 }

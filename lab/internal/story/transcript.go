@@ -1,15 +1,16 @@
 // Package story tells what happened in a simulated test: the faults, the clients' commands, where they went and what
 // they got.
 //
-//	transcript := story.NewTranscript(lastSeq, activity)
+//	transcript := story.NewTranscript(lastSeq, focusSeq, activity)
 //	transcript.Watch(tapped, "shop_test.go:12")
-//	fmt.Print(story.Short(transcript.Lines(events, nameAt), began))
+//	fmt.Print(story.Short(transcript.Lines(events, nameAt), began, story.Focus{}))
 package story
 
 import (
 	"errors"
 	"net"
 	"slices"
+	"sort"
 	"strings"
 	"sync"
 	"time"
@@ -46,6 +47,7 @@ type exchange struct {
 
 // Transcript records the commands of a lab's clients. It is safe for concurrent use.
 type Transcript struct {
+	focusSeq func() uint64
 	lastSeq  func() uint64
 	activity *simtime.Activity
 
@@ -55,9 +57,10 @@ type Transcript struct {
 	hasOwn    bool // a client of the test's own has dialled
 }
 
-// NewTranscript returns an empty transcript. lastSeq returns the number of the lab's latest event. activity may be nil.
-func NewTranscript(lastSeq func() uint64, activity *simtime.Activity) *Transcript {
-	return &Transcript{lastSeq: lastSeq, activity: activity}
+// NewTranscript returns an empty transcript. lastSeq returns the number of the lab's latest event, and focusSeq that of
+// the [Focus]. activity may be nil.
+func NewTranscript(lastSeq, focusSeq func() uint64, activity *simtime.Activity) *Transcript {
+	return &Transcript{lastSeq: lastSeq, focusSeq: focusSeq, activity: activity}
 }
 
 // Watch records the traffic of a connection. origin is as in [Route].
@@ -100,9 +103,21 @@ func (t *Transcript) add(e *exchange) {
 		return
 	}
 	if len(t.exchanges) == 2*maxExchanges {
-		t.exchanges = slices.Clone(t.exchanges[maxExchanges:])
+		t.exchanges = slices.Concat(t.aroundFocus(t.exchanges[:maxExchanges]), t.exchanges[maxExchanges:])
 	}
 	t.exchanges = append(t.exchanges, e)
+}
+
+// focusExchanges is how many commands a transcript keeps on each side of its focus, however many follow.
+const focusExchanges = 100
+
+func (t *Transcript) aroundFocus(old []*exchange) []*exchange {
+	seq := t.focusSeq()
+	if seq == 0 {
+		return nil
+	}
+	at := sort.Search(len(old), func(i int) bool { return old[i].seq >= seq })
+	return old[max(0, at-focusExchanges):min(len(old), at+focusExchanges)]
 }
 
 func (t *Transcript) succeed(e *exchange, reply string) {

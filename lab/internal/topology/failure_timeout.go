@@ -1,6 +1,7 @@
 package topology
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -38,4 +39,29 @@ func (t Plan) FailureTimeout() (setting string, shortest time.Duration) {
 		}
 	}
 	return setting, shortest
+}
+
+// WithShortWaits replaces the slow ones of Redis's defaults, and keeps what the topology sets. A master counts as down
+// after timeout, and sentinels repeat a failed election sooner.
+func (t Plan) WithShortWaits(timeout time.Duration) Plan {
+	withDefault := func(directives []backend.Directive, name, value string) []backend.Directive {
+		if slices.ContainsFunc(directives, func(own backend.Directive) bool { return strings.EqualFold(own.Name, name) }) {
+			return directives
+		}
+		return append(slices.Clip(directives), set(name, value))
+	}
+	ms := func(d time.Duration) string { return strconv.FormatInt(d.Milliseconds(), 10) }
+	t = t.Clone()
+	for i, n := range t.Nodes {
+		if n.Cluster {
+			t.Nodes[i].Directives = withDefault(n.Directives, NodeTimeout, ms(timeout))
+		} else if !n.Sentinel { // after a diskless sync, Redis holds back its stream for up to a second
+			t.Nodes[i].Directives = withDefault(n.Directives, "repl-diskless-sync", "no")
+		}
+		for j, w := range n.Watches {
+			settings := withDefault(w.Settings, DownAfter, ms(timeout))
+			n.Watches[j].Settings = withDefault(settings, "failover-timeout", ms(3*timeout))
+		}
+	}
+	return t
 }

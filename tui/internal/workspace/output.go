@@ -37,10 +37,11 @@ var (
 		`failed to create new OS thread|pthread_create failed|fork/exec |TempDir: |: starting Redis: |run on sim or redis|` +
 		`: (no space left on device|disk quota exceeded|read-only file system|permission denied)`)
 	// labDialerPattern and adoptPattern match the lab's names for what a learner gets from Env.
-	labDialerPattern = regexp.MustCompile(`\bl\.Dialer\([^)]*\)(, or search with \S+)?|\b(Lab|Case)\.Dialer\b`)
+	labDialerPattern = regexp.MustCompile(`\b[lc]\.Dialer\([^)]*\)(, or (search with \S+|l\.Dialer.*))?|\bLab\.Dialer\b`)
 	adoptPattern     = regexp.MustCompile(`\b(l|Lab)\.Adopt\b`)
 	// testAdvicePattern matches advice and remarks that only a test's author can use.
-	testAdvicePattern = regexp.MustCompile(`\b(give|use) inproc\.(Explore|Run) |the lab has softened a fault`)
+	testAdvicePattern = regexp.MustCompile(`\b(give|use) inproc\.(Explore|Run) |the lab has softened a fault|` +
+		`sweep in real time`)
 )
 
 // outputLine is a line of a test's message, or of a print.
