@@ -15,6 +15,7 @@ import (
 	"redislab/lab/internal/adopt"
 	"redislab/lab/internal/caller"
 	"redislab/lab/internal/lists"
+	"redislab/lab/internal/peek"
 	"redislab/lab/internal/simtime"
 	"redislab/lab/netfault"
 	"redislab/lab/say"
@@ -156,12 +157,25 @@ func (l *Lab) dial(ctx context.Context, end, addr string) (net.Conn, error) {
 	if err != nil || l.clientTLS == nil {
 		return conn, err
 	}
-	c := tls.Client(conn, l.clientTLS)
+	c := l.tlsClient(conn)
 	if err := c.HandshakeContext(ctx); err != nil {
 		conn.Close()
 		return nil, err
 	}
 	return c, nil
+}
+
+type tlsConn interface {
+	net.Conn
+	HandshakeContext(context.Context) error
+}
+
+// tlsClient returns a *tls.Conn, which callers of Dial may rely on, unless a tap will hide it from go-redis.
+func (l *Lab) tlsClient(conn net.Conn) tlsConn {
+	if l.story.Load() == nil {
+		return tls.Client(conn, l.clientTLS)
+	}
+	return peek.TLSClient(conn, l.clientTLS)
 }
 
 // adminConn returns a new connection from the lab itself to the node.

@@ -48,6 +48,11 @@
 //
 // [Explore] and [Replay] also run code that breaks the rules on dialers, servers and locks: see [explore.InProcessTime].
 //
+// go-redis's client-side cache gets its invalidations as on a real network. It looks for them every few milliseconds,
+// so sleep after a write before you expect the new value. A client with ClientSideCacheCoalesceMisses must be adopted,
+// and then stays in memory with its lab. Otherwise go-redis crashes the process when the client is garbage collected:
+// "receive on synctest channel from outside bubble".
+//
 // # Adopted clients
 //
 // In simulated time, an adopted client waits for slow links and silent nodes as it would on a real network. These

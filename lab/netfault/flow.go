@@ -336,12 +336,15 @@ func (q *flow) takeArrived(p []byte) (n int, err error) {
 	return n, nil
 }
 
-// endError returns the error that ends the stream, if it is the next thing to read.
-func (q *flow) endError() error {
+// peek reports what a read would get now: data, the error that ends the stream, or neither.
+func (q *flow) peek() (hasData bool, err error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	_, err := q.takeArrived(nil)
-	return err
+	if !q.hasArrived() {
+		return false, nil
+	}
+	_, err = q.takeArrived(nil)
+	return err == nil, err
 }
 
 // await waits until the flow is woken or d expires. It returns false at once if closed is closed; whoever closes it must wake the flow.

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"redislab/lab/clock"
+	"redislab/lab/internal/peek"
 	"redislab/lab/say"
 )
 
@@ -255,26 +256,21 @@ func (c *memConn) SetReadDeadline(t time.Time) error { return setDeadlines(c, c.
 
 func (c *memConn) SetWriteDeadline(t time.Time) error { return setDeadlines(c, c.closed, t, c.wd) }
 
-// memClientConn is a client's end of a connection without a kernel. Before go-redis uses a connection again, it looks whether the socket has been
-// closed. There is no socket here, but SyscallConn gives the same answer.
+// memClientConn is a client's end of a connection without a kernel. go-redis peeks at its sockets, to see whether they
+// have ended or have data. There is no socket here, but SyscallConn gives the same answers.
 type memClientConn struct{ *memConn }
 
-// SyscallConn implements syscall.Conn. It returns an error if the connection has ended.
+// SyscallConn implements syscall.Conn, for one peek. It returns an error if the connection has ended.
 func (c memClientConn) SyscallConn() (syscall.RawConn, error) {
 	if isClosed(c.closed) {
 		return nil, net.ErrClosed
 	}
-	if err := c.in.endError(); err != nil {
+	hasData, err := c.in.peek()
+	switch {
+	case err != nil:
 		return nil, err
+	case hasData:
+		return peek.Readable{}, nil
 	}
-	return stubRawConn{}, nil
+	return peek.Empty{}, nil
 }
-
-// stubRawConn is a socket of which nothing is to be seen.
-type stubRawConn struct{}
-
-func (stubRawConn) Control(func(fd uintptr)) error { return nil }
-
-func (stubRawConn) Read(func(fd uintptr) (done bool)) error { return nil }
-
-func (stubRawConn) Write(func(fd uintptr) (done bool)) error { return nil }

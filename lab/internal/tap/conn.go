@@ -197,20 +197,5 @@ func (c *Conn) CloseWrite() error {
 	return errors.ErrUnsupported
 }
 
-// SyscallConn lets go-redis see whether a connection in its pool has ended.
+// SyscallConn lets go-redis see whether a connection in its pool has ended or has data.
 func (c *Conn) SyscallConn() (syscall.RawConn, error) { return SyscallConn(c.Conn) }
-
-// SyscallConn returns the socket of c, for a type that wraps c. A connection without one, as under TLS, looks healthy.
-func SyscallConn(c net.Conn) (syscall.RawConn, error) {
-	if inner, ok := c.(syscall.Conn); ok {
-		return inner.SyscallConn()
-	}
-	return hiddenSocket{}, nil
-}
-
-// hiddenSocket is a socket that can't be looked at.
-type hiddenSocket struct{}
-
-func (hiddenSocket) Control(func(uintptr)) error    { return nil }
-func (hiddenSocket) Read(func(uintptr) bool) error  { return nil }
-func (hiddenSocket) Write(func(uintptr) bool) error { return nil }
