@@ -33,8 +33,11 @@ func (l *Lab) logFailure(t testing.TB, clientLog []string, isSearch bool) {
 	}
 	v := l.freshView()
 	causes := append(l.missingDialerHint(clientLog), whyNoSuccessor(v)...)
-	short := story.Short(l.storyLines(), s.began, story.SweepFault(l.Events()))
-	lines := slices.Concat(short, causes[:min(len(causes), maxReportCauses)])
+	told := story.Short(l.storyLines(), s.began, story.SweepFault(l.Events()))
+	if wantsLogs {
+		told = story.Whole(l.storyLines(), s.began)
+	}
+	lines := slices.Concat(told, causes[:min(len(causes), maxReportCauses)])
 	hint := "what happened (" + logsEnvVar + "=1 adds logs and data):"
 	if wantsLogs {
 		hint, lines = "what happened:", append(lines, l.failureReport(clientLog))

@@ -31,7 +31,7 @@ func TestCasesThatProveNothingAreNamed(t *testing.T) {
 		rdb.Get(t.Context(), "k")
 	}, sweep.Without(sweep.RestartMaster, sweep.KillMaster, sweep.KillMasterAfter, sweep.FreezeMaster))
 	testkit.Equal(t, "report", r.String(), `survived 2 cases: 1 lose-request, 1 lose-retries
-not counted, because the dead client was used after c.Run; give the check another client:
+not counted, because a check relies on the client that has died; give the check another client:
   node-1,PUBLISH,1,kill-client  node-1,PUBLISH,1,kill-client-after
 not counted, because the fault has changed no reply:
   node-1,PUBLISH,1,refuse-writes
@@ -121,5 +121,5 @@ func TestStoryKeepsTheCommandsAroundItsFault(t *testing.T) {
 			}
 			t.Fail()
 		}
-	}, sweep.Only(sweep.Rival)), "0042:billed → node-1: nil", "INCR n → node-1: 1")
+	}, sweep.Only(sweep.Rival)), "0042:billed → node-1: nil", "the test's checks begin", "INCR n → node-1: 1")
 }

@@ -120,7 +120,7 @@ func faultKinds() []faultKind {
 		{CancelContext, onTheWay, always, hit.cancelContext,
 			say.Text{En: "the caller cancels its context during %s", Zh: "调用方在 %s 期间取消了 context"}},
 		{LoseWrites, onTheWay, mayWrite, hit.loseWrites,
-			say.Text{En: "only the master's memory gets the writes from %s on", Zh: "从 %s 起，写入只保存在主节点的内存中"}},
+			say.Text{En: "the master will die, and lose %s and later writes", Zh: "主节点即将宕机，并丢失 %s 及其后的写入"}},
 	}
 }
 

@@ -16,7 +16,7 @@ type miss string
 const (
 	notReached     miss = "the operation has not reached this command"
 	skipped        miss = "the test has called Skip"
-	deadClientUsed miss = "the dead client was used after c.Run; give the check another client"
+	deadClientUsed miss = "a check relies on the client that has died; give the check another client"
 	noSymptom      miss = "the fault has changed no reply"
 	nothingExpires miss = "no key expires within five minutes"
 	noMaster       miss = "the test has taken the master away"

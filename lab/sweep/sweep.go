@@ -136,7 +136,7 @@ func (s *sweeper) runWithoutFaults(t *testing.T) (o outcome) {
 			return o
 		}
 	}
-	t.Fatal(notJudged + "go test -run or -skip leaves out the sub-test without-faults, which finds the commands")
+	t.Fatal(notJudged + "the sub-test without-faults has not run. Don't skip it, and call t.Parallel only before a sweep")
 	return o
 }
 
@@ -164,10 +164,13 @@ func (s *sweeper) runCases(t *testing.T, strikes []strike) (r Report) {
 // runCase runs a case as a sub-test, and makes further attempts where one proves too little.
 func (s *sweeper) runCase(t *testing.T, name string, at strike, mayBegin func(*testing.T) bool) outcome {
 	t.Helper()
-	rerun := "To run only this case: go test -run " + say.ShellWords(caller.TestPattern(t.Name()+"/"+at.name))
+	rerun := t.Name() + "/" + at.name
 	try := func(name string, settings settings) (o outcome) {
 		passed := t.Run(name, func(t *testing.T) {
 			o = outcome{hasRun: true, miss: notReached, isNotJudged: true} // until the body has ended
+			if name == at.name {
+				rerun = t.Name() // it has a number if the test has swept before
+			}
 			if mayBegin(t) {
 				t.Cleanup(func() { logVerdict(t, o, rerun) })
 				s.runAttempt(t, attempt{settings, &at, s.calm}, &o)
@@ -231,7 +234,7 @@ func (s *sweeper) runBody(t *testing.T, a attempt, o *outcome) (leftovers string
 
 func logVerdict(t *testing.T, o outcome, rerun string) {
 	if t.Failed() {
-		logPlain(t, rerun)
+		logPlain(t, "To run only this case: go test -run "+say.ShellWords(caller.TestPattern(rerun)))
 	} else if o.miss != "" && !t.Skipped() {
 		logPlain(t, "not counted: "+o.miss.Error())
 		t.SkipNow()

@@ -1,6 +1,7 @@
 package story
 
 import (
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -131,7 +132,7 @@ const (
 
 // CommandText returns a command as it is typed, shortened.
 func CommandText(c tap.Command) string {
-	name, text := c.Name, c.Name
+	name, text, width := c.Name, c.Name, len(c.Name)
 	for i, arg := range c.Args[1:] {
 		next := word(string(arg[:min(len(arg), 8*maxWordWidth)]))
 		if len(arg) > maxWordWidth && string(arg) == traffic.KeyOf(c.Args) {
@@ -141,10 +142,11 @@ func CommandText(c tap.Command) string {
 		} else if i == 0 && strings.HasPrefix(name, "EVAL") || i == 1 && name == "SCRIPT" {
 			next = "(script)"
 		}
-		if len(text) >= maxCommandWidth {
+		if width >= maxCommandWidth {
 			return text + " …"
 		}
 		text += " " + next
+		width += 1 + min(len(next), maxWordWidth) // a long key leaves room for the options
 	}
 	return text
 }
@@ -152,13 +154,19 @@ func CommandText(c tap.Command) string {
 // word returns an argument as it is typed, shortened.
 func word(arg string) string { return quote(shorten(arg, maxWordWidth)) }
 
-// shortenKey leaves out the middle, since long keys often differ only at their end.
+// longID matches a UUID or a hash. Its group is the beginning.
+var longID = regexp.MustCompile(`([[:xdigit:]]{4})[[:xdigit:]-]{12,}`)
+
+// shortenKey keeps the end, where long keys differ.
 func shortenKey(key string) string {
 	runes := []rune(key)
-	if len(runes) <= maxKeyWidth {
-		return key
+	if len(runes) > maxKeyWidth {
+		runes = []rune(longID.ReplaceAllString(key, "$1…"))
 	}
-	return string(runes[:maxKeyWidth/2]) + "…" + string(runes[len(runes)-maxKeyWidth/2:])
+	if len(runes) <= maxKeyWidth {
+		return string(runes)
+	}
+	return "…" + string(runes[len(runes)-maxKeyWidth:])
 }
 
 func quote(arg string) string {

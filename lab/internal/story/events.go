@@ -110,12 +110,18 @@ func SweepFaultFields(client, node string) map[string]string {
 
 // Focus is the fault that a story is about. The zero value stands for its first fault.
 type Focus struct {
-	Seq    uint64 // of the fault's event
-	Client string // that the fault has struck
+	Seq       uint64 // of the fault's event
+	Client    string // that the fault has struck
+	ChecksSeq uint64 // of the event with which the test's checks begin
 }
 
 // SweepFault finds the fault of a sweep among the events, which may also have faults of the test's own.
 func SweepFault(events []view.Event) Focus {
 	e := lists.First(events, func(e view.Event) bool { return e.Kind == view.EventFault && e.Fields["kind"] == "sweep" })
-	return Focus{e.Seq, e.Fields["from"]}
+	checks := lists.First(events, func(e view.Event) bool { return e.Kind == view.EventChecking })
+	return Focus{e.Seq, e.Fields["from"], checks.Seq}
+}
+
+func (f Focus) beginsChecks(line view.StoryLine) bool {
+	return line.Kind == view.StoryEvent && line.Seq == f.ChecksSeq
 }

@@ -19,7 +19,7 @@ func (t *Transcript) Lines(events []view.Event, nameAt func(addr string) string)
 	defer t.mu.Unlock()
 	exchanges := slices.DeleteFunc(slices.Clone(t.exchanges), func(e *exchange) bool { return e.isHidden })
 	style, waiting := styleFor(exchanges), eventLines(events, nameAt)
-	groupOf := groupSimilar(exchanges, waiting)
+	groupOf := groupSimilar(exchanges, waiting, SweepFault(events))
 	for _, e := range exchanges {
 		for ; len(waiting) > 0 && e.follows(waiting[0]); waiting = waiting[1:] {
 			lines = append(lines, waiting[0])
@@ -45,11 +45,11 @@ type group struct {
 	size  int
 }
 
-func groupSimilar(exchanges []*exchange, events []view.StoryLine) map[*exchange]*group {
+func groupSimilar(exchanges []*exchange, events []view.StoryLine, focus Focus) map[*exchange]*group {
 	groupOf, open := map[*exchange]*group{}, map[similarity]*group{}
 	for _, e := range exchanges {
 		for ; len(events) > 0 && e.follows(events[0]); events = events[1:] {
-			if events[0].Kind != view.StoryEvent {
+			if events[0].Kind != view.StoryEvent || focus.beginsChecks(events[0]) {
 				clear(open)
 			}
 		}

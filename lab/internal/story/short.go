@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"redislab/lab/internal/lists"
 	"redislab/lab/view"
 )
 
@@ -15,7 +16,7 @@ const maxShortLines = 12
 // failovers and the idle waits, and then the oldest lines. It keeps all faults, the commands around the focus,
 // and the last command of each client at each node, even if the story gets longer than usual.
 func Short(lines []view.StoryLine, began time.Time, focus Focus) (texts []string) {
-	lines = withoutDetails(lines)
+	lines = withoutDetails(lines, focus)
 	isOmitted := chooseOmitted(lines, focus)
 	gap := 0
 	for i, line := range lines {
@@ -36,16 +37,21 @@ func Short(lines []view.StoryLine, began time.Time, focus Focus) (texts []string
 	return texts
 }
 
+// Whole is like Short, but leaves nothing out.
+func Whole(lines []view.StoryLine, began time.Time) []string {
+	return lists.Map(lines, func(line view.StoryLine) string { return timedText(line, began) })
+}
+
 func timedText(line view.StoryLine, began time.Time) string {
 	return fmt.Sprintf("%+7.3f s  %s", line.At.Sub(began).Seconds(), line.Text.En)
 }
 
 // withoutDetails leaves out the steps of failovers and the idle waits, oldest first, until the story is short.
-func withoutDetails(lines []view.StoryLine) (kept []view.StoryLine) {
+func withoutDetails(lines []view.StoryLine, focus Focus) (kept []view.StoryLine) {
 	excess := len(lines) - maxShortLines
 	for _, line := range lines {
 		isDetail := line.Kind == view.StoryEvent || line.Kind == view.StoryIdleWait
-		if isDetail && excess > 0 {
+		if isDetail && excess > 0 && !focus.beginsChecks(line) {
 			excess--
 		} else {
 			kept = append(kept, line)
@@ -76,7 +82,8 @@ func essentialLines(lines []view.StoryLine, focus Focus) []bool {
 	firstFault := len(lines)
 	for i, line := range slices.Backward(lines) {
 		r := route{line.Client, line.Node}
-		isEssential[i] = line.Kind == view.StoryFault || line.Client != "" && !hasLine[r]
+		isLastOfRoute := line.Client != "" && !hasLine[r]
+		isEssential[i] = line.Kind == view.StoryFault || isLastOfRoute || focus.beginsChecks(line)
 		hasLine[r] = true
 		if line.Kind == view.StoryFault && line.Seq >= focus.Seq {
 			firstFault = i
