@@ -14,6 +14,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/internal/idle"
+	"redislab/lab/internal/lifetime"
 	"redislab/lab/internal/simtime"
 	"redislab/lab/internal/tap"
 	"redislab/lab/say"
@@ -209,12 +210,19 @@ func (c *Case) start(f func()) <-chan struct{} {
 
 func (c *Case) await(who string, done <-chan struct{}) {
 	c.t.Helper()
+	limit, remedy := c.settings.timeLimit, "sweep.TimeLimit"
+	if c.settings.inRealTime() {
+		limit = lifetime.LimitToDeadline(c.t, limit)
+	}
+	if limit < c.settings.timeLimit {
+		limit, remedy = limit.Truncate(time.Second), "go test -timeout"
+	}
 	select {
 	case <-done:
 	case <-c.aborted.Done():
-	case <-time.After(c.settings.timeLimit):
+	case <-time.After(limit):
 		c.abort(fmt.Errorf("%s has not returned after %s. "+
-			"Give its client a read timeout and its retries an end, or raise sweep.TimeLimit", who, c.settings.timeLimit))
+			"Give its client a read timeout and its retries an end, or raise %s", who, limit, remedy))
 	}
 	if c.aborted.Err() != nil && c.settings.inRealTime() {
 		defer awaitExit(done)
@@ -256,7 +264,7 @@ func (c *Case) finish() outcome {
 	o.server = cmp.Or(c.lab.Backend().Capabilities().Server, c.lab.Backend().Name())
 	if c.t.Skipped() {
 		o.miss = skipped
-	} else if c.client.hasDied() && c.checks.haveUsedDeadClient(c.calm) {
+	} else if c.client.hasDied() && c.checks.haveUsedDeadClient(c.attempt) {
 		o.miss = deadClientUsed
 	}
 	switch {
@@ -270,7 +278,7 @@ func (c *Case) finish() outcome {
 	default:
 		logPlain(c.t, fmt.Sprintf("The fault, at %s: %s.", fault.node, fault.text.En))
 		if o.miss != "" {
-			logPlain(c.t, "But "+o.miss.Error()+".")
+			logPlain(c.t, "Note: "+o.miss.Error()+".")
 		}
 	}
 	return o

@@ -68,10 +68,13 @@ func (k *checks) haveSentCommands() bool {
 }
 
 // haveUsedDeadClient doesn't rely on dials alone, since a pool may repeat its last error without one.
-func (k *checks) haveUsedDeadClient(calm outcome) bool {
+func (k *checks) haveUsedDeadClient(a attempt) bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if calm.checksUseClient {
+	if a.settings.hasBackgroundWork {
+		return k.dialledAtOnce
+	}
+	if a.calm.checksUseClient {
 		return k.dialled || !k.askedForFault
 	}
 	return k.dialledAtOnce || k.dialled && !k.hasWorker

@@ -30,8 +30,8 @@ func TestCasesThatProveNothingAreNamed(t *testing.T) {
 		}
 		rdb.Get(t.Context(), "k")
 	}, sweep.Without(sweep.RestartMaster, sweep.KillMaster, sweep.KillMasterAfter, sweep.FreezeMaster))
-	testkit.Equal(t, "report", r.String(), `survived 2 cases: 1 lose-request, 1 lose-retries
-not counted, because a check relies on the client that has died; give the check another client:
+	testkit.Match(t, "report", r.String(), `survived 2 cases: 1 lose-request, 1 lose-retries
+not counted, because a check may have used the dead client; …:
   node-1,PUBLISH,1,kill-client  node-1,PUBLISH,1,kill-client-after
 not counted, because the fault has changed no reply:
   node-1,PUBLISH,1,refuse-writes
@@ -67,6 +67,17 @@ func TestWhoUsesTheDeadClient(t *testing.T) {
 			testkit.Equal(t, "cases with a dead client", r.Cases[sweep.KillClient], want)
 		})
 	}
+}
+
+func TestBackgroundWorkIsNotACheck(t *testing.T) {
+	body := func(t *testing.T, l *lab.Lab, c *sweep.Case) {
+		rdb := connect(l, c.Dialer())
+		time.AfterFunc(time.Second, func() { rdb.LPop(t.Context(), "jobs") })
+		_ = c.Run(func(ctx context.Context) error { return rdb.Set(ctx, "k", 1, 0).Err() })
+		time.Sleep(time.Minute)
+	}
+	testkit.Equal(t, "doubtful cases", len(inproc.Sweep(t, lab.Single(), body).NotCounted), 2)
+	testkit.Equal(t, "with the option", len(inproc.Sweep(t, lab.Single(), body, sweep.WithBackgroundWork()).NotCounted), 0)
 }
 
 func work(ctx context.Context, rdb *redis.Client, handle func(job string)) {

@@ -17,6 +17,7 @@ type settings struct {
 	only, without     []Fault
 	losesWrites       bool
 	expiresAndCancels bool
+	hasBackgroundWork bool
 	keepsGoing        bool
 	outage            time.Duration
 	timeLimit         time.Duration
@@ -40,6 +41,10 @@ func WithLostWrites() Option { return func(s *settings) { s.losesWrites = true }
 
 // WithExpiryAndCancel adds the faults [ExpireKeys] and [CancelContext]. New tests should use it.
 func WithExpiryAndCancel() Option { return func(s *settings) { s.expiresAndCancels = true } }
+
+// WithBackgroundWork says that the swept client polls or reconnects by itself, and that no check uses it. The sweep
+// can't always tell these apart, and then doesn't count the cases in which the client dies.
+func WithBackgroundWork() Option { return func(s *settings) { s.hasBackgroundWork = true } }
 
 // InRealTime runs each case in real time, on a new backend from open:
 //

@@ -2,10 +2,7 @@ package sweep
 
 import (
 	"cmp"
-	"fmt"
-	"os"
 	"testing"
-	"time"
 
 	"redislab/lab"
 	"redislab/lab/internal/idle"
@@ -63,35 +60,4 @@ func (h hit) limitSilence(end func() error) {
 		}
 		return cmp.Or(end(), error(silenceEnded))
 	})
-}
-
-// progressInterval is the least time between two lines of progress.
-const progressInterval = 10 * time.Second
-
-// pace shows the progress of a sweep in real time, and ends it before go test would.
-type pace struct {
-	test             string
-	cases            int
-	shownAt, beganAt time.Time // of the latest line, and the latest case
-	longest          time.Duration
-	isOutOfTime      bool
-}
-
-func newPace(t *testing.T, cases int) *pace {
-	return &pace{test: t.Name(), cases: cases, shownAt: time.Now(), beganAt: time.Now()}
-}
-
-// mayBegin fails the test if too little time is left for its case.
-func (p *pace) mayBegin(t *testing.T, index int, name string) bool {
-	p.longest, p.beganAt = max(p.longest, time.Since(p.beganAt)), time.Now()
-	deadline, ok := t.Deadline()
-	p.isOutOfTime = ok && time.Until(deadline) < p.longest*3/2
-	if p.isOutOfTime {
-		t.Errorf("%sthe test's time runs out at case %d of %d. Raise go test -timeout, or choose faults with sweep.Only",
-			notJudged, index+1, p.cases)
-	} else if time.Since(p.shownAt) >= progressInterval {
-		p.shownAt = time.Now()
-		fmt.Fprintf(os.Stderr, "%s: case %d of %d: %s\n", p.test, index+1, p.cases, name) // a log would come at the end
-	}
-	return !p.isOutOfTime
 }

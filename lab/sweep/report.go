@@ -16,11 +16,13 @@ type miss string
 const (
 	notReached     miss = "the operation has not reached this command"
 	skipped        miss = "the test has called Skip"
-	deadClientUsed miss = "a check relies on the client that has died; give the check another client"
 	noSymptom      miss = "the fault has changed no reply"
 	nothingExpires miss = "no key expires within five minutes"
 	noMaster       miss = "the test has taken the master away"
 	noOtherMaster  miss = "no other master can take the slot"
+
+	deadClientUsed miss = "a check may have used the dead client; give the check another client, " +
+		"or see sweep.WithBackgroundWork"
 
 	// Only in real time:
 	unsupported    miss = "this backend can't play the fault"
@@ -115,6 +117,9 @@ func (r Report) whyNotJudged() string {
 // String returns the verdict, and what it covers.
 func (r Report) String() string {
 	switch {
+	case len(r.Failed) > 0 && len(r.NotCounted) > 0:
+		return fmt.Sprintf("%d failed of %s that ran, besides %d not counted",
+			len(r.Failed), countCases(r.Total()), len(r.NotCounted))
 	case len(r.Failed) > 0:
 		return fmt.Sprintf("%d failed of %s that ran", len(r.Failed), countCases(r.Total()))
 	case len(r.NotJudged) > 0:

@@ -143,18 +143,18 @@ func (s *sweeper) runWithoutFaults(t *testing.T) (o outcome) {
 func (s *sweeper) runCases(t *testing.T, strikes []strike) (r Report) {
 	t.Helper()
 	r.Cases, r.NotCounted = map[Fault]int{}, map[string]string{}
-	pace, strayNames := newPace(t, len(strikes)), s.selection.strayNames(strikes)
+	progress, strayNames := newProgress(t, len(strikes)), s.selection.strayNames(strikes)
 	for i, next := range strikes {
-		announce := func(t *testing.T) bool { return !s.full.inRealTime() || pace.mayBegin(t, i, next.name) }
+		mayBegin := func(t *testing.T) bool { return !s.full.inRealTime() || progress.begin(t, i, next.name) }
 		var o outcome
 		for _, name := range next.namesFor(strayNames) {
-			o = s.runCase(t, name, next, announce)
+			o = s.runCase(t, name, next, mayBegin)
 			if o.hasRun {
 				break
 			}
 		}
 		r.add(next, o)
-		if o.hasFailed && !s.full.keepsGoing || pace.isOutOfTime {
+		if o.hasFailed && !s.full.keepsGoing || progress.isOutOfTime {
 			break
 		}
 	}

@@ -8,17 +8,21 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 
 	"redislab/node/files"
 )
 
 // ProcessTag returns a name for this process, made of letters, digits and hyphens.
-func ProcessTag() string {
+func ProcessTag() string { return processTag() }
+
+// processTag reads three files, which is a noticeable part of a simulated lab's start.
+var processTag = sync.OnceValue(func() string {
 	pid := os.Getpid()
 	started, _ := startTime(pid)
 	return fmt.Sprintf("%d-%s-%s", pid, started, pidScope())
-}
+})
 
 // IsAlive reports whether the process that a [ProcessTag] stands for still lives. Another process that has its number by now doesn't count.
 // IsAlive returns true when it cannot know: for a process on another machine, in another container or from before the machine's last

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"redislab/lab/internal/lists"
 	"redislab/lab/internal/traffic"
 	"redislab/lab/say"
 	"redislab/lab/view"
@@ -47,6 +48,8 @@ type group struct {
 
 func groupSimilar(exchanges []*exchange, events []view.StoryLine, focus Focus) map[*exchange]*group {
 	groupOf, open := map[*exchange]*group{}, map[similarity]*group{}
+	leadsToFault := func(e *exchange) bool { return e.Client == focus.Client && e.seq < focus.Seq }
+	beforeFault := lists.Tail(lists.Filter(exchanges, leadsToFault), linesAfterFault)
 	for _, e := range exchanges {
 		for ; len(events) > 0 && e.follows(events[0]); events = events[1:] {
 			if events[0].Kind != view.StoryEvent || focus.beginsChecks(events[0]) {
@@ -54,7 +57,7 @@ func groupSimilar(exchanges []*exchange, events []view.StoryLine, focus Focus) m
 			}
 		}
 		own := e.similarity()
-		if open[own] == nil {
+		if open[own] == nil || slices.Contains(beforeFault, e) {
 			maps.DeleteFunc(open, func(other similarity, _ *group) bool { return other.request == own.request })
 			open[own] = &group{first: e}
 		}
