@@ -18,6 +18,7 @@ import (
 	"redislab/lab/inproc"
 	"redislab/lab/internal/idle"
 	"redislab/lab/internal/tap"
+	"redislab/lab/internal/testkit"
 	"redislab/lab/sweep"
 )
 
@@ -95,15 +96,15 @@ func TestCacheIsInvalidated(t *testing.T) {
 					if isAdopted {
 						l.Adopt(r)
 					} else {
-						defer r.Close()
+						defer func() { _ = r.Close() }()
 					}
 					for _, value := range []string{"old", "new", "newest"} {
 						set(t, w, "price", value)
 						expect(t, r, "price", value)
 					}
-					l.Cut("client", "*")
+					testkit.Must(t, l.Cut("client", "*"))
 					expect(t, r, "price", "newest") // only the cache can answer
-					l.Heal()
+					testkit.Must(t, l.Heal())
 				})
 			})
 		}
@@ -147,9 +148,9 @@ func TestInvalidationsWaitForTheLink(t *testing.T) {
 				set(t, w, key, value)
 				expect(t, r, key, "old")
 			}
-			l.Cut("client-reader", "node-1")
+			testkit.Must(t, l.Cut("client-reader", "node-1"))
 		}
-		l.Heal()
+		testkit.Must(t, l.Heal())
 		expect(t, r, "b", "new")
 	})
 }

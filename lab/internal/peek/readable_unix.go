@@ -16,7 +16,7 @@ func (Readable) Read(f func(fd uintptr) bool) error {
 	if err != nil {
 		return os.NewSyscallError("socketpair", err)
 	}
-	defer syscall.Close(pair[0])
+	defer func() { _ = syscall.Close(pair[0]) }()
 	_, err = syscall.Write(pair[1], []byte{0})
 	_ = syscall.Close(pair[1]) // so that no read of f can block
 	if err != nil {
