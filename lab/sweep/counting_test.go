@@ -3,6 +3,7 @@ package sweep_test
 import (
 	"context"
 	"errors"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -133,4 +134,14 @@ func TestStoryKeepsTheCommandsAroundItsFault(t *testing.T) {
 			t.Fail()
 		}
 	}, sweep.Only(sweep.Rival)), "0042:billed → node-1: nil", "the test's checks begin", "INCR n → node-1: 1")
+}
+
+// redislab practice takes a line without a position for the learner's own print.
+func TestReasonForASkipHasAPosition(t *testing.T) {
+	body := running(func(ctx context.Context, _ *testing.T, rdb *redis.Client) { rdb.Publish(ctx, "news", "a") })
+	if os.Getenv(childEnvVar) != "" {
+		inproc.Sweep(t, lab.Single(), body, sweep.Only(sweep.RefuseWrites))
+		return
+	}
+	wantTexts(t, outputOfFailure(t, t.Name(), "-test.v"), ": not counted: the fault has changed no reply")
 }

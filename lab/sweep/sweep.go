@@ -236,8 +236,7 @@ func logVerdict(t *testing.T, o outcome, rerun string) {
 	if t.Failed() {
 		logPlain(t, "To run only this case: go test -run "+say.ShellWords(caller.TestPattern(rerun)))
 	} else if o.miss != "" && !t.Skipped() {
-		logPlain(t, "not counted: "+o.miss.Error())
-		t.SkipNow()
+		t.Skip("not counted: " + o.miss.Error())
 	}
 }
 

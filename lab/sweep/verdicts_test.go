@@ -21,9 +21,9 @@ import (
 const childEnvVar = "TEST_IS_CHILD"
 
 // outputOfFailure runs tests in a child process, where they must fail.
-func outputOfFailure(t *testing.T, pattern string) string {
+func outputOfFailure(t *testing.T, pattern string, flags ...string) string {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run="+pattern)
+	cmd := exec.CommandContext(t.Context(), os.Args[0], append(flags, "-test.run="+pattern)...)
 	cmd.Env = append(os.Environ(), childEnvVar+"=1", "REDISLAB_LOGS=")
 	out, err := cmd.CombinedOutput()
 	if err == nil {
