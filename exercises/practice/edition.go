@@ -9,13 +9,15 @@ import (
 )
 
 // Edition is a set of starters and tests that compile together. A learner's folder keeps its edition until the
-// learner asks for the latest one. Before you change a released edition, store it as editionN.txtar, and raise Latest.
+// learner asks for the latest one. Before you change a released edition, raise Latest, and store each file that you
+// change in editionN.txtar. Give each file that you add an empty entry there.
 type Edition int
 
 // The editions.
 const (
 	First  Edition = 1 // plays one fault in each test
-	Latest Edition = 2 // also sweeps
+	Second Edition = 2 // also sweeps
+	Latest Edition = 3 // also has shared client options, and the documents' own steps
 )
 
 // Exercises returns an edition's exercises in order, with its own tasks and hints.
@@ -24,7 +26,7 @@ func (e Edition) Exercises() (all []Exercise) {
 	if e == Latest {
 		return Exercises()
 	}
-	files := e.archive()
+	files := e.sources()
 	texts := courseTexts(files["course.en.md"], files["course.zh.md"])
 	for _, ex := range Exercises() {
 		if paragraphs, ok := texts[ex.ID]; ok {
@@ -46,10 +48,16 @@ func (e Edition) Files() map[string]string {
 }
 
 func (e Edition) sources() map[string]string {
-	if e == Latest {
+	switch e {
+	case Latest:
 		return latestSources()
+	case First: // its archive is complete
+		return e.archive()
 	}
-	return e.archive()
+	files := (e + 1).sources()
+	maps.Copy(files, e.archive())
+	maps.DeleteFunc(files, func(_, text string) bool { return text == "" })
+	return files
 }
 
 // archive returns the stored files of an earlier edition. Each begins with a line "-- NAME --".
@@ -57,8 +65,8 @@ func (e Edition) archive() map[string]string {
 	files := map[string]string{}
 	archive := strings.TrimSuffix(read(fmt.Sprintf("edition%d.txtar", e)), "\n")
 	for _, file := range strings.Split(archive, "\n-- ")[1:] {
-		name, text, _ := strings.Cut(file, " --\n")
-		files[name] = text + "\n"
+		name, text, _ := strings.Cut(file+"\n", " --\n")
+		files[name] = text
 	}
 	return files
 }

@@ -3,15 +3,22 @@ package practice_test
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"redislab/exercises/practice"
 )
 
-func TestFirstEditionIsAsReleased(t *testing.T) {
-	files := practice.First.Files()
-	released, err := filepath.Glob("../../tui/cli/testdata/released/practice/*.[gm][od].txt") // .go and .md
+func TestEditionsAreAsReleased(t *testing.T) {
+	t.Run("1", func(t *testing.T) { checkEdition(t, practice.First, "practice", 21) })
+	t.Run("2", func(t *testing.T) { checkEdition(t, practice.Second, "practice-e507c643", 22) })
+}
+
+func checkEdition(t *testing.T, edition practice.Edition, folder string, exerciseCount int) {
+	files := edition.Files()
+	released, err := filepath.Glob("../../tui/cli/testdata/released/" + folder + "/*.[gm][od].txt") // .go and .md
+	released = slices.DeleteFunc(released, func(path string) bool { return filepath.Base(path) == "mine.go.txt" })
 	if err != nil || len(files) != len(released) {
 		t.Fatalf("the edition has %d files, %v; want %d", len(files), err, len(released))
 	}
@@ -23,13 +30,13 @@ func TestFirstEditionIsAsReleased(t *testing.T) {
 			t.Errorf("%s differs from the released file (%v)", name, err)
 		}
 	}
-	exercises := practice.First.Exercises()
+	exercises := edition.Exercises()
 	for _, ex := range exercises {
 		if files[ex.File] == "" || len(ex.Hints) != 2 {
 			t.Errorf("%s lacks its file %s, or its two hints", ex.ID, ex.File)
 		}
 	}
-	if len(exercises) != 21 {
-		t.Errorf("the edition has %d exercises, want 21", len(exercises))
+	if len(exercises) != exerciseCount {
+		t.Errorf("the edition has %d exercises, want %d", len(exercises), exerciseCount)
 	}
 }

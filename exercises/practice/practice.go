@@ -6,7 +6,7 @@
 //
 // The folder shop has the solutions and the tests. testdata/starters has the files that the learner begins with, and
 // the files course.*.md have the tasks and hints. To add an exercise, write those, and add it to outline.
-// edition1.txtar has what older folders were written from: see [Edition].
+// The files edition*.txtar have what older folders were written from: see [Edition].
 //
 // In a test, give each sweep a sub-test of its own. When redislab practice shows one run's prints, or plays it, it
 // can tell a sweep's runs without faults from the hand-placed fault only by their sub-test.
@@ -23,7 +23,7 @@ import (
 	"redislab/lab/say"
 )
 
-//go:embed shop testdata/starters course.*.md readme.*.md edition1.txtar
+//go:embed shop testdata/starters course.*.md readme.*.md edition*.txtar
 var content embed.FS
 
 const solutionsDir, startersDir = "shop", "testdata/starters"
@@ -121,9 +121,12 @@ func (ex Exercise) Solution() string { return read(path.Join(solutionsDir, ex.Fi
 // Files returns the files of a new learner's module by name, except for go.mod and go.sum.
 func Files() map[string]string { return Latest.Files() }
 
-// latestSources returns the Go files and the introductions of the latest edition by name.
+// latestSources returns the Go files and the texts of the latest edition by name.
 func latestSources() map[string]string {
-	files := map[string]string{"readme.en.md": read("readme.en.md"), "readme.zh.md": read("readme.zh.md")}
+	files := map[string]string{}
+	for _, name := range []string{"course.en.md", "course.zh.md", "readme.en.md", "readme.zh.md"} {
+		files[name] = read(name)
+	}
 	for _, dir := range []string{solutionsDir, startersDir} { // a starter replaces its solution
 		entries, _ := fs.ReadDir(content, dir) // the folders are embedded
 		for _, e := range slices.DeleteFunc(entries, fs.DirEntry.IsDir) {
