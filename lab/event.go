@@ -16,6 +16,7 @@ const (
 	EventPlan, EventRepaired    = view.EventPlan, view.EventRepaired
 	EventResumed, EventSentinel = view.EventResumed, view.EventSentinel
 	EventSettling, EventStarted = view.EventSettling, view.EventStarted
+	EventTestStep               = view.EventTestStep
 	EventStopped, EventWriting  = view.EventStopped, view.EventWriting
 
 	EventDiskLost, EventEndpoint        = view.EventDiskLost, view.EventEndpoint

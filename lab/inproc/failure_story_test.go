@@ -64,6 +64,22 @@ func TestFailureTellsAShortStory(t *testing.T) {
 `)
 }
 
+func TestStoryKeepsTheTestsLastSteps(t *testing.T) {
+	got := storyOf(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
+		for i := range 5 {
+			l.Note("", lab.EventTestStep, "step "+strconv.Itoa(i), nil)
+		}
+		c := ownClient(l, -1)
+		for key := range strings.SplitSeq("abcdefghijklmnopqrstuvwxyz", "") {
+			c.Get(t.Context(), key)
+		}
+	})
+	const want = "(3 earlier lines)\n +0.000 s  ▶ step 3\n +0.000 s  ▶ step 4\n"
+	if !strings.Contains(got, want) {
+		t.Errorf("the story lacks %q:\n%s", want, got)
+	}
+}
+
 func TestLongStoryKeepsItsEnd(t *testing.T) {
 	got := storyOf(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
 		c := ownClient(l, -1)

@@ -51,6 +51,7 @@ const (
 
 	EventAwaitingRecovery = "lab.awaiting-recovery" // a test has called Lab.WaitRecovered
 	EventChecking         = "lab.checking"          // a sweep's operation is over, and the test's checks begin
+	EventTestStep         = "lab.test-step"         // for Lab.Note: what a test does itself; a failure's story shows Text
 
 	EventRestartDue    = "orchestrator.restart-due"    // a node was found dead; fields delay, deaths (more than 1 in a back-off)
 	EventRestartFailed = "orchestrator.restart-failed" // the node didn't start; fields error

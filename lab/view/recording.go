@@ -33,6 +33,7 @@ type StoryKind string
 // The kinds of lines.
 const (
 	StoryFault         StoryKind = "fault"     // what the test did to the lab
+	StoryTestStep      StoryKind = "test-step" // what else the test did
 	StoryPromotion     StoryKind = "promotion" // a node became a master
 	StoryEvent         StoryKind = "event"     // another step of a failover
 	StoryCommand       StoryKind = "command"

@@ -89,7 +89,9 @@ func eventLines(events []view.Event, nameAt func(addr string) string) (lines []v
 			continue
 		case isFault(e):
 			mayNeedHealing = true
-			line.Kind, line.Text = view.StoryFault, say.Text{En: "▶ " + e.In(say.En), Zh: "▶ " + e.In(say.Zh)}
+			line.Kind, line.Text = view.StoryFault, testsOwn(e)
+		case e.Kind == view.EventTestStep:
+			line.Kind, line.Text = view.StoryTestStep, testsOwn(e)
 		case line.Text.En == "" || repeats.Has(e, line.Text):
 			continue
 		case IsPromotion(e):
@@ -101,6 +103,10 @@ func eventLines(events []view.Event, nameAt func(addr string) string) (lines []v
 		lines = append(lines, line)
 	}
 	return lines
+}
+
+func testsOwn(e view.Event) say.Text {
+	return say.Text{En: "▶ " + e.In(say.En), Zh: "▶ " + e.In(say.Zh)}
 }
 
 // SweepFaultFields returns the fields of the event with which a sweep announces its fault.

@@ -13,8 +13,8 @@ import (
 const maxShortLines = 12
 
 // Short returns the most telling lines of a story, with their times since began. It first leaves out the steps of
-// failovers and the idle waits, and then the oldest lines. It keeps all faults, the commands around the focus,
-// and the last command of each client at each node, even if the story gets longer than usual.
+// failovers and the idle waits, and then the oldest lines. It keeps all faults, the test's last steps, the commands
+// around the focus, and the last command of each client at each node, even if the story gets longer than usual.
 func Short(lines []view.StoryLine, began time.Time, focus Focus) (texts []string) {
 	lines = withoutDetails(lines, focus)
 	isOmitted := chooseOmitted(lines, focus)
@@ -76,15 +76,22 @@ func chooseOmitted(lines []view.StoryLine, focus Focus) []bool {
 // linesAfterFault is how many lines show the effect of the first fault.
 const linesAfterFault = 3
 
+// minTestSteps is how many of a test's last steps a story keeps.
+const minTestSteps = 2
+
 func essentialLines(lines []view.StoryLine, focus Focus) []bool {
 	type route struct{ client, node string }
 	isEssential, hasLine := make([]bool, len(lines)), map[route]bool{}
-	firstFault := len(lines)
+	firstFault, steps := len(lines), 0
 	for i, line := range slices.Backward(lines) {
 		r := route{line.Client, line.Node}
 		isLastOfRoute := line.Client != "" && !hasLine[r]
 		isEssential[i] = line.Kind == view.StoryFault || isLastOfRoute || focus.beginsChecks(line)
 		hasLine[r] = true
+		if line.Kind == view.StoryTestStep {
+			steps++
+			isEssential[i] = steps <= minTestSteps
+		}
 		if line.Kind == view.StoryFault && line.Seq >= focus.Seq {
 			firstFault = i
 		}
