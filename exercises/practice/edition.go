@@ -30,11 +30,20 @@ func (e Edition) Exercises() (all []Exercise) {
 	texts := courseTexts(files["course.en.md"], files["course.zh.md"])
 	for _, ex := range Exercises() {
 		if paragraphs, ok := texts[ex.ID]; ok {
-			ex.Title, ex.Task, ex.Hints = paragraphs[0], paragraphs[1], paragraphs[2:]
+			ex.Title, ex.Task, ex.Hints = paragraphs[0], paragraphs[1], paragraphs[2:4]
 			all = append(all, ex)
 		}
 	}
 	return all
+}
+
+// FitsSolution reports whether an exercise's solution compiles and passes in a folder of this edition.
+func (e Edition) FitsSolution(ex Exercise) bool {
+	source := ex.Solution()
+	usesOptions := strings.Contains(source, "env.SentinelOptions()") || strings.Contains(source, "env.ClusterOptions()")
+	// That edition's test wants short-lived connections, which fail without sentinels.
+	failsOldTest := e == Second && ex.ID == "sentinel-down"
+	return e > Second || !usesOptions && !failsOldTest
 }
 
 // Files returns the files of a learner's module by name, except for go.mod and go.sum.

@@ -57,7 +57,7 @@ func (f fix) apply(t *testing.T, ex practice.Exercise) attempt {
 
 // fixImports imports those of some standard packages that the source uses.
 func fixImports(source string) string {
-	for pkg := range strings.FieldsSeq("crypto/rand errors fmt io maps net os slices strconv sync time") {
+	for pkg := range strings.FieldsSeq("cmp crypto/rand errors fmt io maps net os slices strconv sync time") {
 		line := "\t\"" + pkg + "\"\n"
 		source = strings.Replace(source, line, "", 1)
 		if regexp.MustCompile(`\b` + path.Base(pkg) + `\.[A-Z]`).MatchString(source) {

@@ -15,10 +15,10 @@ var rightFixes = map[string][]fix{
 			_, err = p.Exec(ctx); return err
 		}, key, "charged")`)},
 	"leak": {
-		right("channel", solution, "msg, err :=…Payload, nil",
+		right("channel", solution, "stop :=…Payload, nil",
 			`select { case msg := <-sub.Channel(): return msg.Payload, nil; case <-ctx.Done(): return "", ctx.Err() }`),
-		right("also closes with ctx", solution,
-			"msg, err :=", "defer context.AfterFunc(ctx, func() { sub.Close() })(); msg, err :="),
+		right("ends its own context", starter, "msg, err :=", `ctx, cancel := context.WithCancel(ctx); defer cancel()
+			context.AfterFunc(ctx, func() { sub.Close() }); msg, err :=`),
 	},
 	"lock": {
 		right("WATCH", starter, "k.rdb.Del(ctx, key).Err()", `k.rdb.Watch(ctx, func(tx *redis.Tx) error {
@@ -30,19 +30,14 @@ var rightFixes = map[string][]fix{
 		right("no retries", solution, dialer, dialer+", MaxRetries: -1", " || holder == token", "; _ = holder"),
 	},
 	"own-write": {right("version before address", starter, "if err == nil {", "if err == nil && v >= version {",
-		"address, err :=", `v, _ := p.replica.HGet(ctx, "profile:"+user, "version").Int64(); address, err :=`)},
+		"address, err :=", `v, _ := p.replica.HGet(quick, "profile:"+user, "version").Int64(); address, err :=`)},
 	"wait-connection": {right("Conn", starter,
 		"if err := o.rdb", "c := o.rdb.Conn(); defer c.Close(); if err := c", "o.rdb.Wait", "c.Wait")},
 	"wait-reply": {right("waits twice", solution, "replicas, err :=…Result()",
 		"conn.Wait(ctx, 2, 5e8); replicas, err := conn.Wait(ctx, 2, 5e8).Result()")},
 	"failover": {
-		right("default timeouts", solution, "ReadTimeout: time.Second,", "", "rdb.Ping(ctx).Err()", "nil"),
-		right("short-lived connections", starter, "defer func()…}()", "env.CloseAtExit(sentinel)", "[1]), "+dialer,
-			`[1]), ConnMaxLifetime: 2e9, Dialer: func(ctx context.Context, network, _ string) (net.Conn, error) {
-				m, err := sentinel.GetMasterAddrByName(ctx, env.MasterName).Result()
-				if err != nil { return nil, err }
-				return env.Dialer(ctx, network, net.JoinHostPort(m[0], m[1]))
-			}`),
+		right("the shop's options", solution, "&redis.FailoverOptions{…\n\t}", sharedOptions),
+		right("no PING", solution, "rdb.Ping(ctx).Err()", "nil"),
 	},
 	"sentinel-down": {right("another order", starter,
 		"env.Sentinels[:1]", "slices.Concat(env.Sentinels[1:], env.Sentinels[:1])")},
@@ -61,16 +56,16 @@ var rightFixes = map[string][]fix{
 			`sub.Close() }()
 			if _, err := sub.ReceiveTimeout(ctx, 3e9); err != nil { return }
 			b.showStored(ctx, show)`),
-		right("pauses longer", solution, "100 * time.Millisecond", "5 * time.Second", noRetries, ""),
+		right("pauses longer", solution, "100 * time.Millisecond", "5 * time.Second", sharedOptions, withRetries),
 	},
 	"jobs": {
 		right("puts mails back", solution, "LIndex(ctx, own, 0).Result()",
-			`LMove(ctx, own, "mails", "LEFT", "RIGHT").Result(); if err == nil { continue }`),
+			`LMove(ctx, own, "mails", "LEFT", "LEFT").Result(); if err == nil { continue }`),
 		right("script and hash", solution, "mail, err := m.rdb.LIndex…}", "mail, err := m.rdb.Eval(ctx, `"+`
 			local mail = redis.call("HGET", KEYS[2], ARGV[1]) or redis.call("LPOP", KEYS[1])
 			if mail then redis.call("HSET", KEYS[2], ARGV[1], mail) end
 			return mail`+"`"+`, []string{"mails", "sending"}, own).Text()`,
-			"LRem(try, own, 1, mail)", `HDel(try, "sending", own)`, noRetries, ""),
+			"LRem(try, own, 1, mail)", `HDel(try, "sending", own)`, sharedOptions, withRetries),
 	},
 	"hash-tags": {right("one key is the other's tag", starter, `"last-order:" + user`, `"{cart:" + user + "}:order"`)},
 	"mget": {right("goroutines", solution, "var replies…\n\t}", `replies := make([]*redis.StringCmd, len(skus))
@@ -85,15 +80,14 @@ var rightFixes = map[string][]fix{
 			return slices.Collect(maps.Keys(seen)), keys.Err()`),
 	},
 	"slot-map": {
-		right("reloads often", starter, dialer, dialer+", ClusterStateReloadInterval: time.Second"),
-		right("new client", solution, "ClusterClient }", "ClusterClient; env Env }", "{rdb}", "{rdb, env}",
-			"r.rdb.ReloadState(ctx)", "r.rdb.Close(); *r = *OpenRatings(r.env)"),
+		right("reloads after errors", starter,
+			"return r.rdb", "err := r.rdb", ".Err()", ".Err(); if err != nil { r.rdb.ReloadState(ctx) }; return err"),
+		right("new client", starter, "ClusterClient }", "ClusterClient; env Env }", "{rdb}", "{rdb, env}",
+			"return r.rdb", "err := r.rdb",
+			".Err()", ".Err(); if err != nil { r.rdb.Close(); *r = *OpenRatings(r.env) }; return err"),
 	},
-	"reshard": {right("marker key", solution, "MaxRedirects: -1", "MaxRedirects: 3",
-		"for {", `keys = append(keys, "{"+user+"}"+rand.Text()); for {`,
-		`redis.call("DECRBY", KEYS[1]`,
-		`if redis.call("SETNX", KEYS[3], 1) == 0 then return 0 end redis.call("DECRBY", KEYS[1]`)},
-	"search": {right("Conn", solution, "pipe := c.rdb", "conn := c.rdb.Conn(); defer conn.Close(); pipe := conn")},
+	"reshard": {right("only TRYAGAIN", solution, `isReply("MOVED") || isReply("ASK") || `, "")},
+	"search":  {right("Conn", solution, "pipe := c.rdb", "conn := c.rdb.Conn(); defer conn.Close(); pipe := conn")},
 	"your-test": {right("the other replica", solution,
 		"if service.Place", `l.Heal(); l.Cut("node-1", "node-3"); if service.Place`,
 		`MustNode("node-3").Kill`, `MustNode("node-2").Pause`)},

@@ -3,6 +3,10 @@ package practice_test
 const (
 	dialer    = "Dialer: env.Dialer"
 	noRetries = "MaxRetries: -1,"
+
+	sharedOptions = "env.SentinelOptions()"
+	withRetries   = "func() *redis.FailoverOptions { o := env.SentinelOptions(); o.MaxRetries = 3; return o }()"
+	shortLived    = "ConnMaxLifetime: 3e9, MasterName:"
 )
 
 // wrongFixes has plausible fixes that break their exercise's contract.
@@ -39,6 +43,7 @@ var wrongFixes = map[string][]fix{
 	},
 	"leak": {
 		wrong("unsubscribes", solution, "connections open", "sub.Close()", "sub.Unsubscribe(ctx)"),
+		wrong("ignores a cancelled ctx", solution, "Await (cancelled)", "stop :=…stop()", ""),
 		wrong("closes on success", starter, "8 disconnected calls",
 			"return msg.Payload, nil", "return msg.Payload, sub.Close()"),
 		wrong("closes with ctx", starter, "8 paid calls",
@@ -57,8 +62,9 @@ var wrongFixes = map[string][]fix{
 	},
 	"own-write": {
 		wrong("version after address", starter, "while the replica catches up", "if err == nil {",
-			`if v, _ := p.replica.HGet(ctx, "profile:"+user, "version").Int64(); err == nil && v >= version {`),
+			`if v, _ := p.replica.HGet(quick, "profile:"+user, "version").Int64(); err == nil && v >= version {`),
 		wrong("always the master", starter, "has asked the master", "p.replica.HGet", "p.master.HGet"),
+		wrong("gives the replica all the time", solution, "with a silent replica", "/2", ""),
 		wrong("equal versions", solution, "has asked the master", ">= max", "== max"),
 		wrong("missing hash", solution, "want redis.Nil", "max(version, 1)", "version"),
 		wrong("needs the replica", solution, "with a dead replica",
@@ -79,6 +85,7 @@ var wrongFixes = map[string][]fix{
 	},
 	"failover": {
 		wrong("default retries", solution, "counted 2 visits", noRetries, ""),
+		wrong("short-lived connections", solution, "without sentinels", "MasterName:", shortLived),
 		wrong("asks again after an error", starter, "after a planned failover",
 			"*redis.Client }", "*redis.Client; env Env }", "&Visits{rdb}", "&Visits{rdb, env}", "return v.rdb…Err()",
 			`err := v.rdb.Incr(ctx, "visits").Err()
@@ -88,10 +95,12 @@ var wrongFixes = map[string][]fix{
 	"sentinel-down": {
 		wrong("two sentinels", starter, "only sentinel-1 is up", "Sentinels[:1]", "Sentinels[1:]"),
 		wrong("reads a replica", solution, "Get after a failover", "MasterName:", "ReplicaOnly: true, MasterName:"),
-		wrong("slow dials", solution, "out of reach", "ctx, 500*time.Millisecond", "ctx, time.Minute"),
+		wrong("slow dials", solution, "out of reach", "DialerRetries: 1,", ""),
+		wrong("short-lived connections", solution, "without sentinels", "MasterName:", shortLived),
 	},
 	"silent-master": {
-		wrong("default options", solution, "Next after a failover", "ContextTimeoutEnabled…time.Second,", ""),
+		wrong("default options", solution, "Next after a failover", sharedOptions,
+			"&redis.FailoverOptions{MasterName: env.MasterName, SentinelAddrs: env.Sentinels, Dialer: env.Dialer}"),
 		wrong("no loop", starter, "empty for", "ctx, 0,", "ctx, 5*time.Second,"),
 		wrong("hides errors", solution, `Next = "may"`,
 			"errors.Is(err, redis.Nil) {", "err != nil && ctx.Err() == nil { time.Sleep(1e8)"),
@@ -106,7 +115,7 @@ var wrongFixes = map[string][]fix{
 		wrong("repeats the pipeline", starter, "3 and 0 are left", "return nil, err",
 			`if redis.HasErrorPrefix(err, "NOSCRIPT") { s.rdb.ScriptLoad(ctx, takeOne); return s.Take(ctx, skus...) }
 			return nil, err`),
-		wrong("default retries", solution, "are left", noRetries, ""),
+		wrong("default retries", solution, "are left", sharedOptions, withRetries),
 	},
 	"resubscribe": {
 		wrong("reads before it subscribes", starter, `want "Quick"`,
@@ -121,7 +130,7 @@ var wrongFixes = map[string][]fix{
 		wrong("trusts the channel", solution, "frozen master", "defer func()…switch",
 			`context.AfterFunc(ctx, func() { sub.Close() })
 			for event := range sub.ChannelWithSubscriptions() { switch`),
-		wrong("reads in the background", solution, "overtaken", "b.showStored", "go b.showStored", "PoolSize: 1,", ""),
+		wrong("reads in the background", solution, "overtaken", "b.showStored", "go b.showStored"),
 	},
 	"jobs": {
 		wrong("acknowledges once", solution, "without a crash", "err == nil", "err == nil || true"),
@@ -132,7 +141,9 @@ var wrongFixes = map[string][]fix{
 		wrong("acknowledges with ctx", solution, "shut down cleanly", "context.WithoutCancel(ctx), 5", "ctx, 5"),
 		wrong("pops to recover", solution, "2 mails went to", "LIndex(ctx, own, 0)", "LPop(ctx, own)"),
 		wrong("DEL and retries", solution, "2 mails went to",
-			noRetries, "", "LRem(try, own, 1, mail)", "Del(try, own)"),
+			sharedOptions, withRetries, "LRem(try, own, 1, mail)", "Del(try, own)"),
+		wrong("puts mails back at the end", solution, "the list's order", "LIndex(ctx, own, 0).Result()",
+			`LMove(ctx, own, "mails", "LEFT", "RIGHT").Result(); if err == nil { continue }`),
 		wrong("stops acknowledging", solution, "for a long time",
 			"triesLeft := 3", "triesLeft := 200", "if ctx.Err() != nil", "if true"),
 	},
@@ -157,15 +168,17 @@ var wrongFixes = map[string][]fix{
 		wrong("more retries", starter, "Rate after the election", dialer, dialer+", MaxRedirects: 10"),
 		wrong("reloads rarely", starter, "Rate after the election",
 			dialer, dialer+", ClusterStateReloadInterval: 10e9"),
-		wrong("reloads after timeouts", solution, "Rate after the election", "err != nil", "os.IsTimeout(err)"),
-		wrong("reloads after refusals", solution, "Rate after the election",
-			"err != nil", "err != nil && !os.IsTimeout(err)"),
+		wrong("reloads after timeouts", starter, "Rate after the election", "return r.rdb", "err := r.rdb",
+			".Err()", ".Err(); if os.IsTimeout(err) { r.rdb.ReloadState(ctx) }; return err"),
+		wrong("reloads after refusals", starter, "Rate after the election", "return r.rdb", "err := r.rdb",
+			".Err()", ".Err(); if err != nil && !os.IsTimeout(err) { r.rdb.ReloadState(ctx) }; return err"),
 	},
 	"reshard": {
-		wrong("redirects", solution, "80 points and 20 credit", "MaxRedirects: -1", "MaxRedirects: 3"),
+		wrong("default retries", solution, "80 points and 20 credit", "return true", "return false"),
 		wrong("retries timeouts", solution, "80 points and 20 credit",
 			"!wasTurnedAway(err)", "!wasTurnedAway(err) && !os.IsTimeout(err)"),
-		wrong("forgets ASK", solution, "ASK", ` || isReply("ASK")`, ""),
+		wrong("never follows ASK", solution, "the slot is still open",
+			"rdb := …Options())", "o := env.ClusterOptions(); o.MaxRedirects = -1; rdb := redis.NewClusterClient(o)"),
 		wrong("gives up", solution, "long reshard",
 			"for {", "for i := 0; ; i++ {", "!wasTurnedAway(err)", "!wasTurnedAway(err) || i > 200"),
 	},

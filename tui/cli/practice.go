@@ -154,6 +154,9 @@ func (p practiceFlags) runHeadless(cmd *cobra.Command, root *settings, lang kit.
 		printParagraph(out, say.Sprintf(lang, "The lesson behind it: redislab %s", "相关课程：redislab %s", ex.Lesson))
 		return nil
 	case p.showsSolution:
+		if !edition.FitsSolution(ex) {
+			defer printLine(cmd.ErrOrStderr(), i18n.PracticeSolutionNeedsFlag.In(lang)) // below the code
+		}
 		printParagraph(out, ex.Explanation.In(lang))
 		printLine(out, "\n"+strings.TrimSpace(ex.Solution()))
 		return nil

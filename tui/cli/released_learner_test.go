@@ -186,6 +186,9 @@ func TestReleasedPracticeContinues(t *testing.T) {
 			if got != want {
 				t.Errorf("the next exercise has the hints\n%s\nwant those of %s:\n%s", got, f.begun, want)
 			}
+			if solution := practice(exitOK, "--solution", "jobs"); !strings.Contains(solution, "add --upgrade") {
+				t.Errorf("the solution needs options.go, but doesn't ask for the upgrade:\n%s", solution)
+			}
 		})
 	}
 }

@@ -28,17 +28,20 @@ var (
 		"A test that hangs ends by itself. Saving a file starts a new run at once.",
 		"第一次运行要编译实验环境，可能需要两分钟。卡住的测试会自行结束。保存文件会立即开始新的运行。")
 
-	PracticeUpgradeTitle = text("Stricter tests", "更严格的测试")
-	PracticeUpgradeOffer = text("Stricter tests and a new exercise are available: press u.", "有更严格的测试和一道新练习：请按 u。")
-	PracticeUpgradeFlag  = text("Stricter tests and a new exercise are available: add --upgrade.",
-		"有更严格的测试和一道新练习：请加上 --upgrade。")
-	PracticeUpgradeAbout = text("The new tests try each fault at each of your commands. If you upgrade:\n\n"+
+	PracticeUpgradeTitle = text("Upgrade", "升级")
+	PracticeUpgradeOffer = text("New exercises and tests are available: press u.", "有新的练习和测试：请按 u。")
+	PracticeUpgradeFlag  = text("New exercises and tests are available: add --upgrade.",
+		"有新的练习和测试：请加上 --upgrade。")
+	PracticeSolutionNeedsKey  = text("This solution needs the upgrade of your folder: press u.", "这个解答需要先升级你的目录：请按 u。")
+	PracticeSolutionNeedsFlag = text("This solution needs the upgrade of your folder: add --upgrade.",
+		"这个解答需要先升级你的目录：请加上 --upgrade。")
+	PracticeUpgradeAbout = text("You get more exercises, and tests for more faults. If you upgrade:\n\n"+
 		"- A subfolder keeps a copy of your present files and passes.\n"+
 		"- Your code stays. Our comments above it then state what the tests judge.\n"+
 		"- Our tests and the files that you haven't edited are replaced.\n"+
 		"- Your passed exercises are judged again, and some may fail.\n\n"+
 		"Save your files first. Press `enter` to upgrade, or `q` to keep your tests.",
-		"新的测试会在你的每条命令上尝试每种故障。升级时：\n\n"+
+		"你会得到更多练习，测试也会覆盖更多故障。升级时：\n\n"+
 			"- 现有的文件和通过记录会复制到一个子目录中。\n"+
 			"- 你的代码保持不变，代码上方我们写的注释会换成新的要求。\n"+
 			"- 我们的测试和你没有改过的文件会被替换。\n"+

@@ -28,6 +28,7 @@ func TestPipeline(t *testing.T) {
 		}
 
 		for _, price := range []string{"n/a", "", "3.50"} {
+			note(l, "the test sets the cup's price to %q", price)
 			mustDo(t, master, "SET", "price:cup", price)
 			got, err = prices.Lookup(ctx, "unicorn", "cup", "tea")
 			if err == nil {

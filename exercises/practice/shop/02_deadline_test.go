@@ -45,6 +45,7 @@ func TestDeadline(t *testing.T) {
 		_, err = ask(time.Second)
 		noError(t, "Left after Redis has woken up", err)
 
+		note(l, "another instance sells one tea")
 		mustDo(t, master, "DECR", "stock:tea")
 		master.Pause()
 		time.AfterFunc(3800*time.Millisecond, func() { master.Resume() })

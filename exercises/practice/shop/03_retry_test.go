@@ -14,7 +14,7 @@ import (
 func TestRetry(t *testing.T) {
 	withLab(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
 		ctx, master := t.Context(), l.Master(t)
-		mustDo(t, master, "SET", "balance:ann", 1000)
+		presetBalance(t, l, "ann", "1000")
 		charge := func(orderID string, want string) {
 			t.Helper()
 			worksWithin(t, 10*time.Second, "Charge", func() error {
@@ -33,23 +33,23 @@ func TestRetry(t *testing.T) {
 		ageKeys(t, l, 24*time.Hour-time.Minute)
 		charge("order-1", "800") // the caller didn't hear of the success
 
-		mustDo(t, master, "SET", "balance:ann", "n/a")
+		presetBalance(t, l, "ann", "n/a")
 		err := OpenWallet(labEnv(t, l, "client-shop")).Charge(ctx, "order-3", "ann", 100)
 		if err == nil {
 			t.Fatal("the balance isn't a number, but Charge returned nil")
 		}
-		mustDo(t, master, "SET", "balance:ann", 50)
+		presetBalance(t, l, "ann", "50")
 		charge("order-3", "-50")
 		ageKeys(t, l, 24*time.Hour-time.Minute)
 		charge("order-3", "-50") // each order has its own day
 
-		mustDo(t, master, "SET", "balance:ann", "0100") // a number for Go and Lua, but not for DECRBY
+		presetBalance(t, l, "ann", "0100") // a number for Go and Lua, but not for DECRBY
 		if OpenWallet(labEnv(t, l, "client-shop")).Charge(ctx, "order-4", "ann", 100) != nil {
-			mustDo(t, master, "SET", "balance:ann", 100)
+			presetBalance(t, l, "ann", "100")
 		}
 		charge("order-4", "0")
 
-		mustDo(t, master, "SET", "balance:bob", 0)
+		presetBalance(t, l, "bob", "0")
 		confirmed := atOnce(t, l, 40, func(env Env, i int) error {
 			return OpenWallet(env).Charge(ctx, fmt.Sprint("bulk-", i), "bob", 1)
 		})
@@ -66,7 +66,7 @@ func TestRetry(t *testing.T) {
 			time.Sleep(24*time.Hour - time.Second)
 			noError(t, "restarting", master.Restart(t.Context()))
 		}
-		mustDo(t, master, "SET", "balance:ann", 1000)
+		presetBalance(t, l, "ann", "1000")
 		for range 2 {
 			noError(t, "Charge", OpenWallet(labEnv(t, l, "client-shop")).Charge(t.Context(), "order-1", "ann", 100))
 			time.Sleep(2 * time.Second)
@@ -79,7 +79,7 @@ func TestRetry(t *testing.T) {
 	for _, rivalsOrder := range []string{"order-1", "order-2"} {
 		sweepLab(t, lab.Single(), func(t *testing.T, l *lab.Lab, c *sweep.Case) {
 			wallet, other, master := OpenWallet(sweptEnv(t, l, c)), OpenWallet(labEnv(t, l, "client-b")), l.Master(t)
-			mustDo(t, master, "SET", "balance:ann", 1000)
+			presetBalance(t, l, "ann", "1000")
 			charge := func(ctx context.Context, w *Wallet, orderID string) error {
 				err := w.Charge(ctx, orderID, "ann", 100)
 				if err == nil && master.Get("balance:ann") == "1000" {
@@ -99,4 +99,10 @@ func TestRetry(t *testing.T) {
 			}
 		})
 	}
+}
+
+func presetBalance(t *testing.T, l *lab.Lab, user, balance string) {
+	t.Helper()
+	note(l, "the test sets %s's balance to %s", user, balance)
+	mustDo(t, l.Master(t), "SET", "balance:"+user, balance)
 }

@@ -1,6 +1,7 @@
 package shop
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/redis/go-redis/v9"
@@ -16,15 +17,18 @@ func OpenPayments(env Env) *Payments {
 }
 
 // Await returns the next message about an order's payment, or an error at the deadline of ctx.
-// If its connection breaks, it may fail earlier or miss the message. It need not notice that ctx is cancelled.
+// If ctx is cancelled, it returns an error within a second, unless Redis is silent.
+// If its connection breaks, it may fail earlier or miss the message.
 // Many calls run at the same time, even for one order.
 // Calls that have returned don't pile up connections, subscriptions or goroutines.
 func (p *Payments) Await(ctx context.Context, orderID string) (string, error) {
 	sub := p.rdb.Subscribe(ctx, "paid:"+orderID)
-	defer func() { _ = sub.Close() }() // each subscription has a connection of its own
+	defer func() { _ = sub.Close() }()                         // each subscription has a connection of its own
+	stop := context.AfterFunc(ctx, func() { _ = sub.Close() }) // go-redis ends a read only at a deadline
+	defer stop()
 	msg, err := sub.ReceiveMessage(ctx)
 	if err != nil {
-		return "", err
+		return "", cmp.Or(ctx.Err(), err)
 	}
 	return msg.Payload, nil
 }

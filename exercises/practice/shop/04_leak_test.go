@@ -19,11 +19,14 @@ func TestLeak(t *testing.T) {
 			t.Cleanup(cancel) // the caller's context lives on
 			return payments.Await(ctx, orderID)
 		}
-		soon := func(command ...any) {
-			time.AfterFunc(150*time.Millisecond, func() { admin.Do(t.Context(), command...) })
+		soon := func(story string, command ...any) {
+			time.AfterFunc(150*time.Millisecond, func() {
+				note(l, "%s", story)
+				admin.Do(t.Context(), command...)
+			})
 		}
 		paid := func(orderID string) error {
-			soon("PUBLISH", "paid:"+orderID, "visa for "+orderID)
+			soon("the payment for "+orderID+" is published", "PUBLISH", "paid:"+orderID, "visa for "+orderID)
 			got, err := await(orderID, time.Minute)
 			if got != "visa for "+orderID || err != nil {
 				return fmt.Errorf("got %q, %v; want the message for %s", got, err, orderID)
@@ -37,19 +40,19 @@ func TestLeak(t *testing.T) {
 			}
 			return nil
 		}
-		repeat := func(kind string, call func(orderID string) error) {
+		repeat := func(kind string, limit time.Duration, call func(orderID string) error) {
 			t.Helper()
 			for i := range 8 {
 				once := func() error { return call(fmt.Sprint(kind, "-", i)) }
-				noError(t, "Await", returnsWithin(t, 400*time.Millisecond, "Await", once))
+				noError(t, "Await", returnsWithin(t, limit, "Await ("+kind+")", once))
 			}
 			open, channels := conns.open.Load(), len(admin.PubSubChannels(t.Context(), "*").Val())
 			if open > 5 || channels > 5 {
 				t.Fatalf("8 %s calls have left %d connections open, and %d subscriptions", kind, open, channels)
 			}
 		}
-		repeat("paid", paid)
-		repeat("unpaid", unpaid)
+		repeat("paid", 400*time.Millisecond, paid)
+		repeat("unpaid", 400*time.Millisecond, unpaid)
 
 		results := make(chan error, 4)
 		go func() {
@@ -64,9 +67,18 @@ func TestLeak(t *testing.T) {
 			noError(t, "Await beside other calls", err)
 		}
 
-		repeat("disconnected", func(orderID string) error {
-			soon("CLIENT", "KILL", "TYPE", "pubsub")
+		repeat("disconnected", 400*time.Millisecond, func(orderID string) error {
+			soon("Redis closes the subscriber's connection", "CLIENT", "KILL", "TYPE", "pubsub")
 			return unpaid(orderID)
+		})
+		repeat("cancelled", 1100*time.Millisecond, func(orderID string) error {
+			ctx, cancel := context.WithCancel(t.Context()) // like that of an HTTP request
+			cancelAfter(l, 100*time.Millisecond, cancel)
+			got, err := payments.Await(ctx, orderID)
+			if err == nil {
+				return fmt.Errorf("got %q without an error, but the call was cancelled", got)
+			}
+			return nil
 		})
 		l.Master(t).Pause()
 		frozen := func() error { return unpaid("d") }

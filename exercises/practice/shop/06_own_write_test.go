@@ -79,6 +79,21 @@ func TestOwnWrite(t *testing.T) {
 		load("with a dead replica", "ann", version, "Oak St")
 	})
 
+	for _, takeDown := range []func(*lab.Node) error{(*lab.Node).Pause, (*lab.Node).PowerOff} {
+		withLab(t, lab.OneToMany(2), func(t *testing.T, l *lab.Lab) {
+			profiles := OpenProfiles(labEnv(t, l, "client-shop"))
+			version, err := profiles.Save(t.Context(), "ann", "Elm St")
+			noError(t, "Save", err)
+			noError(t, "taking down the replica", takeDown(l.MustNode("node-2")))
+			ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond+timingTolerance())
+			defer cancel()
+			got, err := profiles.Load(ctx, "ann", version)
+			if got != "Elm St" || ctx.Err() != nil {
+				t.Fatalf("with a silent replica, Load = %q, %v; want Elm St before a deadline of 300ms", got, err)
+			}
+		})
+	}
+
 	sweepLab(t, lab.OneToMany(2), func(t *testing.T, l *lab.Lab, c *sweep.Case) {
 		a, b := OpenProfiles(labEnv(t, l, "client-a")), OpenProfiles(sweptEnv(t, l, c))
 		_, err := a.Save(t.Context(), "ann", "Elm St")

@@ -2,7 +2,6 @@ package shop
 
 import (
 	"context"
-	"time"
 
 	"github.com/redis/go-redis/v9"
 )
@@ -12,11 +11,10 @@ type Visits struct{ rdb *redis.Client }
 
 func OpenVisits(ctx context.Context, env Env) (*Visits, error) {
 	// A failover client asks the sentinels before each new connection, and listens for their announcements.
+	// Exercise 10 completes these options.
 	rdb := redis.NewFailoverClient(&redis.FailoverOptions{
 		MasterName: env.MasterName, SentinelAddrs: env.Sentinels, Dialer: env.Dialer, ContextTimeoutEnabled: true,
-		ReadTimeout:     time.Second,     // gets past a frozen sentinel: see exercise 11
-		MaxRetries:      -1,              // after a lost reply, a retry would count twice
-		ConnMaxLifetime: 3 * time.Second, // an announcement may come late
+		MaxRetries: -1, // after a lost reply, a retry would count twice
 	})
 	env.CloseAtExit(rdb)
 	return &Visits{rdb}, rdb.Ping(ctx).Err()
@@ -24,6 +22,6 @@ func OpenVisits(ctx context.Context, env Env) (*Visits, error) {
 
 // Add counts a visit: once if it returns nil, and at most once otherwise. It reuses its connections.
 // During a failover, it may fail, and Redis may lose the latest visits.
-// Five seconds after a failover, it counts on the new master, whether the old one is dead or alive.
-// In this exercise, all sentinels stay up.
+// Five seconds after the sentinels announce a new master, it counts there, whether the old one is dead or alive.
+// All sentinels are up during a failover. At other times, Add goes on working while they are down.
 func (v *Visits) Add(ctx context.Context) error { return v.rdb.Incr(ctx, "visits").Err() }

@@ -31,6 +31,7 @@ func TestFailover(t *testing.T) {
 		add("Add after a failover", l.Master(t))
 
 		old := l.Master(t) // this one stays alive, and takes writes for some seconds more
+		note(l, "an operator runs SENTINEL FAILOVER")
 		worksWithin(t, time.Minute, "SENTINEL FAILOVER", func() error {
 			return l.Sentinels()[0].Do(ctx, "SENTINEL", "FAILOVER", lab.MyMaster).Err()
 		})
@@ -46,6 +47,12 @@ func TestFailover(t *testing.T) {
 		if conns.dials.Load() > 10 {
 			t.Fatalf("20 calls of Add have opened %d connections", conns.dials.Load())
 		}
+
+		for _, sentinel := range l.Sentinels() {
+			noError(t, "powering off "+sentinel.ID(), sentinel.PowerOff())
+		}
+		time.Sleep(10 * time.Second)
+		add("Add on a healthy master without sentinels", master)
 	})
 
 	sweepLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab, c *sweep.Case) {

@@ -1,6 +1,7 @@
 package shop
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"testing"
@@ -36,6 +37,7 @@ func TestSentinelDown(t *testing.T) {
 		time.Sleep(3 * time.Second) // all of them have heard of it
 		master := l.Master(t)
 		l.Cut(master.ID(), "*", lab.ReplicationLink)
+		note(l, "the test sets the motto to new, on %s", master.ID())
 		mustDo(t, master, "HSET", "settings", "motto", "new")
 		expect("Get after a failover", func() *Settings { return running })
 
@@ -60,19 +62,29 @@ func TestSentinelDown(t *testing.T) {
 		}
 	})
 
-	for i := range 3 { // the shop listens to one of the sentinels
-		withLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab) {
-			ctx, settings, old := t.Context(), OpenSettings(labEnv(t, l, "client-shop")), l.Master(t)
-			_, _ = settings.Get(ctx, "motto")
-			l.Cut("client-shop", l.Sentinels()[i].ID())
-			l.Isolate(old.ID()) // it still answers the shop
-			master, err := l.WaitFailover(ctx, lab.MyMaster, old.Addr())
-			noError(t, "waiting for the failover", err)
-			mustDo(t, master, "HSET", "settings", "motto", "new")
-			worksWithin(t, 10*time.Second, "Get after a failover, with a sentinel out of reach,", func() error {
-				_, err := settings.Get(ctx, "motto")
-				return err
-			})
-		})
-	}
+	withLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab) {
+		ctx, settings, old := t.Context(), OpenSettings(labEnv(t, l, "client-shop")), l.Master(t)
+		_, _ = settings.Get(ctx, "motto")
+		if !isOnRealRedis() {
+			time.Sleep(31 * time.Minute)
+			note(l, "the shop's connections have been idle for so long that go-redis replaces them")
+		}
+		noError(t, "powering off a host", errors.Join(sentinelInUse(t, l).PowerOff(), old.PowerOff()))
+		master, err := l.WaitFailover(ctx, lab.MyMaster, old.Addr())
+		noError(t, "waiting for the failover", err)
+		mustDo(t, master, "HSET", "settings", "motto", "new")
+		get := func() error {
+			_, err := settings.Get(ctx, "motto")
+			return err
+		}
+		worksWithin(t, 10*time.Second, "Get after a failover, with a sentinel out of reach,", get)
+
+		for _, sentinel := range l.Sentinels() {
+			if sentinel.State() == lab.StateUp {
+				sentinel.Kill()
+			}
+		}
+		time.Sleep(10 * time.Second)
+		worksWithin(t, time.Second, "Get on a healthy master without sentinels", get)
+	})
 }

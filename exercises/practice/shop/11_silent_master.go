@@ -12,13 +12,7 @@ import (
 type Exports struct{ rdb *redis.Client }
 
 func OpenExports(env Env) *Exports {
-	rdb := redis.NewFailoverClient(&redis.FailoverOptions{
-		MasterName: env.MasterName, SentinelAddrs: env.Sentinels, Dialer: env.Dialer, ContextTimeoutEnabled: true,
-		MaxRetries: -1, // after a lost reply, a retry would hide that a request is gone
-		// A dial first asks a sentinel. If a frozen one uses up the whole DialTimeout, go-redis asks it again.
-		// Both timeouts are five seconds by default.
-		ReadTimeout: time.Second,
-	})
+	rdb := redis.NewFailoverClient(env.SentinelOptions())
 	env.CloseAtExit(rdb)
 	return &Exports{rdb}
 }
@@ -27,7 +21,7 @@ func OpenExports(env Env) *Exports {
 // It fails only if Redis or a connection fails, or if ctx ends. The caller may then call it again.
 // A call that fails may lose one request. No other call loses any, though Redis may in a failover.
 //
-// If the master's host freezes, even with a sentinel on it, the caller gets requests again within a minute.
+// If the master's host freezes or is off, even with a sentinel on it, the caller gets requests again within a minute.
 // When ctx ends, Next returns within 30 seconds. Once it has returned, it takes nothing more from a healthy master.
 func (e *Exports) Next(ctx context.Context) (string, error) {
 	for ctx.Err() == nil {

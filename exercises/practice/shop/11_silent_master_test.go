@@ -20,35 +20,35 @@ func TestSilentMaster(t *testing.T) {
 			return err
 		}
 	}
-	withLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab) {
-		ctx, exports, old := t.Context(), OpenExports(labEnv(t, l, "client-shop")), l.Master(t)
-		time.AfterFunc(time.Second, func() {
-			for _, sentinel := range l.Sentinels() { // the sentinel that would tell the shop is on the same host
-				listeners, _ := sentinel.Do(ctx, "CLIENT", "LIST", "TYPE", "pubsub").Text()
-				if listeners != "" {
-					sentinel.Pause()
-					break
+	for _, takeDown := range []func(*lab.Node) error{(*lab.Node).Pause, (*lab.Node).PowerOff} {
+		withLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab) {
+			ctx, exports, old := t.Context(), OpenExports(labEnv(t, l, "client-shop")), l.Master(t)
+			time.AfterFunc(time.Second, func() {
+				_ = takeDown(sentinelInUse(t, l)) // it is on the same host
+				_ = takeDown(old)                 // its connections stay open
+				if master, err := l.WaitFailover(ctx, lab.MyMaster, old.Addr()); err == nil {
+					note(l, "the request april arrives at %s", master.ID())
+					master.Client().RPush(ctx, "exports", "april")
 				}
-			}
-			old.Pause() // the master freezes, and its connections stay open
-			if master, err := l.WaitFailover(ctx, lab.MyMaster, old.Addr()); err == nil {
-				master.Client().RPush(ctx, "exports", "april")
-			}
+			})
+			worksWithin(t, 61*time.Second, "Next after a failover", next(ctx, exports, "april"))
 		})
-		worksWithin(t, 61*time.Second, "Next after a failover", next(ctx, exports, "april"))
-	})
+	}
 
 	withLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab) {
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
 		exports, master := OpenExports(labEnv(t, l, "client-shop")), l.Master(t)
 		for _, idle := range []time.Duration{longestWait(), 2100 * time.Millisecond} {
-			time.AfterFunc(idle, func() { master.Client().RPush(ctx, "exports", "may") })
+			time.AfterFunc(idle, func() {
+				note(l, "the request may arrives")
+				master.Client().RPush(ctx, "exports", "may")
+			})
 			what := fmt.Sprint("Next on a list that is empty for ", idle)
 			noError(t, what, returnsWithin(t, idle+time.Second, what, next(ctx, exports, "may")))
 		}
 
-		time.AfterFunc(100*time.Millisecond, cancel)
+		cancelAfter(l, 100*time.Millisecond, cancel)
 		err := returnsWithin(t, 31*time.Second, "with a cancelled context, Next", next(ctx, exports, ""))
 		if err == nil {
 			t.Fatal("ctx has ended, and Next returned neither a request nor an error")
@@ -64,7 +64,7 @@ func TestSilentMaster(t *testing.T) {
 			sentinel.Pause()
 		}
 		frozen, stop := context.WithCancel(t.Context())
-		time.AfterFunc(100*time.Millisecond, stop)
+		cancelAfter(l, 100*time.Millisecond, stop)
 		_ = returnsWithin(t, 31*time.Second, "cancelled on a frozen master, Next", next(frozen, exports, ""))
 	})
 

@@ -2,7 +2,6 @@ package shop
 
 import (
 	"context"
-	"time"
 
 	"github.com/redis/go-redis/v9"
 )
@@ -17,11 +16,7 @@ const takeOne = `
 type Stock struct{ rdb *redis.Client }
 
 func OpenStock(ctx context.Context, env Env) (*Stock, error) {
-	rdb := redis.NewFailoverClient(&redis.FailoverOptions{
-		MasterName: env.MasterName, SentinelAddrs: env.Sentinels, Dialer: env.Dialer, ContextTimeoutEnabled: true,
-		ReadTimeout: time.Second, // gets past a frozen sentinel: see exercise 11
-		MaxRetries:  -1,          // after a lost reply, a retry would take a second item
-	})
+	rdb := redis.NewFailoverClient(env.SentinelOptions())
 	env.CloseAtExit(rdb)
 	return &Stock{rdb}, rdb.Ping(ctx).Err()
 }

@@ -28,10 +28,12 @@ func TestNoscript(t *testing.T) {
 		time.Sleep(5 * time.Second) // the client has long heard of the new master
 		take("after a failover", "tea", "tea")
 
+		note(l, "an operator runs SCRIPT FLUSH")
 		mustDo(t, l.Master(t), "SCRIPT", "FLUSH")
 		take("after SCRIPT FLUSH", "tea")
 		l.Master(t).Check(t, "stock:tea", "0")
 
+		note(l, "40 buyers come for 35 teas")
 		mustDo(t, l.Master(t), "SET", "stock:tea", 35)
 		served := atOnce(t, l, 40, func(env Env, _ int) error {
 			buyer, err := OpenStock(t.Context(), env)
@@ -46,6 +48,7 @@ func TestNoscript(t *testing.T) {
 		l.Master(t).Check(t, "stock:tea", "0")
 
 		env, master := labEnv(t, l, "client-shop"), l.Master(t)
+		note(l, "of 5000 teas, another buyer takes one after each reply")
 		mustDo(t, master, "SET", "stock:tea", 5000)
 		spyOnConnections(&env, master.Addr()).onRead = func(string) { // another buyer is always quicker
 			master.Do(t.Context(), "EVAL", `if redis.call("GET", KEYS[1]) ~= "0" then redis.call("DECR", KEYS[1]) end`,
@@ -65,6 +68,7 @@ func TestNoscript(t *testing.T) {
 			other, err := OpenStock(t.Context(), labEnv(t, l, "client-b"))
 			noError(t, "OpenStock", err)
 			if isForgotten {
+				note(l, "an operator runs SCRIPT FLUSH")
 				mustDo(t, l.Master(t), "SCRIPT", "FLUSH")
 			}
 			var got, rivalGot []string

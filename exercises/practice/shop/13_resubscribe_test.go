@@ -14,7 +14,7 @@ import (
 
 func TestResubscribe(t *testing.T) {
 	withLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab) {
-		ctx, page := t.Context(), new(bannerPage)
+		ctx, page := t.Context(), &bannerPage{lab: l}
 		page.stored.Store("")
 		env, isSlow := labEnv(t, l, "client-shop"), make(chan bool, 100)
 		spyOnConnections(&env).onRead = func(reply string) {
@@ -27,10 +27,10 @@ func TestResubscribe(t *testing.T) {
 		page.expect(t, time.Second, "without a key")
 		page.edit(l.Master(t), "Sale")
 		page.expect(t, time.Second, "on a healthy master")
-		page.edit(l.Master(t), "Closed", "CLIENT", "KILL", "TYPE", "pubsub")
+		page.editUnheard(l.Master(t), "Closed")
 		page.expect(t, 30*time.Second, "after a change while its connection was down")
 		time.Sleep(time.Second)
-		page.edit(l.Master(t), "Slow", "CLIENT", "KILL", "TYPE", "pubsub")
+		page.editUnheard(l.Master(t), "Slow")
 		select {
 		case <-isSlow:
 		case <-time.After(30 * time.Second):
@@ -50,6 +50,7 @@ func TestResubscribe(t *testing.T) {
 		time.Sleep(30 * time.Second)
 
 		page.edit(master, "Open")
+		note(l, `a slow editor publishes the older text "New teas"`)
 		mustDo(t, master, "PUBLISH", "banner", "New teas")
 		time.Sleep(time.Second)
 		page.expect(t, time.Second, "after a slow editor's message")
@@ -70,14 +71,14 @@ func TestResubscribe(t *testing.T) {
 	})
 
 	sweepLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab, c *sweep.Case) {
-		master, page := l.Master(t), new(bannerPage)
+		master, page := l.Master(t), &bannerPage{lab: l}
 		page.edit(master, "Sale")
 		c.Rival(func(context.Context) { page.edit(master, "Open") })
 		_ = c.Run(func(ctx context.Context) error {
 			page.follow(ctx, sweptEnv(t, l, c))
 			time.Sleep(time.Second)
 			page.expect(t, 40*time.Second, "at the start") // ten seconds for a failover, and then 30
-			page.edit(master, "Closed", "CLIENT", "KILL", "TYPE", "pubsub")
+			page.editUnheard(master, "Closed")
 			page.expect(t, 40*time.Second, "after a broken connection")
 			time.Sleep(time.Second)
 			page.expect(t, 40*time.Second, "after a change while Follow subscribed")
@@ -92,6 +93,7 @@ func TestResubscribe(t *testing.T) {
 
 // bannerPage knows what Follow shows, and what it should show.
 type bannerPage struct {
+	lab           *lab.Lab
 	shown, stored atomic.Value
 	wasEmpty      atomic.Bool
 	hasEnded      func() bool
@@ -111,16 +113,26 @@ func (p *bannerPage) follow(ctx context.Context, env Env) {
 	p.hasEnded = func() bool { return ctx.Err() != nil }
 	p.stop = func(t *testing.T) {
 		t.Helper()
+		note(p.lab, "the caller cancels its context")
 		cancel()
 		_ = returnsWithin(t, 30*time.Second, "with a cancelled context, Follow", func() error { return <-returned })
 	}
 }
 
-// edit changes the banner, unless a fault prevents that. It runs the command before in the same transaction.
-func (p *bannerPage) edit(master *lab.Node, text string, before ...any) {
+func (p *bannerPage) edit(master *lab.Node, text string) {
+	p.publish(master, text, "an editor sets the banner to %q")
+}
+
+func (p *bannerPage) editUnheard(master *lab.Node, text string) {
+	p.publish(master, text, "the subscription breaks, and misses the edit to %q", "CLIENT", "KILL", "TYPE", "pubsub")
+}
+
+// publish changes the banner, unless a fault prevents that. It runs the command before in the same transaction.
+func (p *bannerPage) publish(master *lab.Node, text, story string, before ...any) {
 	if master.State() != lab.StateUp {
 		return
 	}
+	note(p.lab, story, text)
 	ctx, tx := context.Background(), master.Client().TxPipeline()
 	if before != nil {
 		tx.Do(ctx, before...)

@@ -12,11 +12,7 @@ import (
 type Mailer struct{ rdb *redis.Client }
 
 func OpenMailer(env Env) *Mailer {
-	rdb := redis.NewFailoverClient(&redis.FailoverOptions{
-		MasterName: env.MasterName, SentinelAddrs: env.Sentinels, Dialer: env.Dialer, ContextTimeoutEnabled: true,
-		ReadTimeout: time.Second, // gets past a frozen sentinel: see exercise 11
-		MaxRetries:  -1,          // after a lost reply, a retry would take a second mail
-	})
+	rdb := redis.NewFailoverClient(env.SentinelOptions())
 	env.CloseAtExit(rdb)
 	return &Mailer{rdb}
 }
@@ -25,6 +21,7 @@ func OpenMailer(env Env) *Mailer {
 // A worker may crash at any moment. After a crash or a shutdown, it starts again under the same name.
 //
 // Unless Redis itself loses writes, every mail is sent once. Only a crash may repeat a mail, and only one.
+// A worker that runs alone keeps the list's order, also after a crash or an error.
 // After a restart, a broken connection or a time of refused writes, the waiting mails go out within a minute.
 //
 // When ctx ends, Work lets send finish, and then returns within 30 seconds.

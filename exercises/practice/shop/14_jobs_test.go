@@ -19,11 +19,13 @@ func TestJobs(t *testing.T) {
 		crashWhileSending(t, l, "worker-1")
 		killAndReplaceMaster(t, l)
 
+		note(l, "worker-10 starts, and is slow to send its mail")
 		go OpenMailer(labEnv(t, l, "client-b")).Work(ctx, "worker-10", func(mail string) {
 			sent.add(mail)
 			<-ctx.Done() // this worker is slow, but alive
 		})
 		time.Sleep(time.Second)
+		note(l, "worker-1 starts again")
 		go OpenMailer(labEnv(t, l, "client-shop")).Work(ctx, "worker-1", sent.add)
 		time.Sleep(65 * time.Second)
 		sent.expect(t, "worker-1 has crashed while sending, and restarted", 0)
@@ -36,9 +38,11 @@ func TestJobs(t *testing.T) {
 			t.Helper()
 			ctx, stop := context.WithTimeout(t.Context(), time.Minute)
 			defer stop()
+			note(l, "worker-1 starts")
 			_ = returnsWithin(t, 62*time.Second, "at a shutdown, Work", func() error {
 				OpenMailer(labEnv(t, l, "client-shop")).Work(ctx, "worker-1", func(mail string) {
 					sent.add(mail)
+					note(l, "the shop shuts down, and ctx ends, while worker-1 sends the mail to %s", mail)
 					stop()
 					meanwhile()
 				})
@@ -49,7 +53,7 @@ func TestJobs(t *testing.T) {
 		mustDo(t, master, "RPUSH", "mails", "bob")
 		workOnce(func() {})
 		mustDo(t, master, "RPUSH", "mails", "cat")
-		workOnce(func() { master.Do(t.Context(), "CONFIG", "SET", "min-replicas-to-write", 3) })
+		workOnce(func() { refuseWrites(t, l, master) })
 		sent.expect(t, "worker-1 has shut down cleanly after each mail", 0)
 	})
 
@@ -85,12 +89,14 @@ func TestJobs(t *testing.T) {
 		_ = c.Run(func(ctx context.Context) error { return work(ctx, sweptEnv(t, l, c)) })
 		if !c.ClientDied() {
 			sent.expect(t, "worker-1 has run for up to 90s without a crash", 0)
+			sent.expectOrder(t)
 			return
 		}
 		if !sent.hasAll() {
 			_ = work(t.Context(), labEnv(t, l, "client-b"))
 		}
 		sent.expect(t, "worker-1 has crashed again, and restarted", 1)
+		sent.expectOrder(t)
 	})
 }
 
@@ -98,7 +104,8 @@ func TestJobs(t *testing.T) {
 func crashWhileSending(t *testing.T, l *lab.Lab, name string) {
 	t.Helper()
 	crashed := make(chan error, 10)
-	go OpenMailer(labEnv(t, l, "client-crashing")).Work(t.Context(), name, func(string) {
+	go OpenMailer(labEnv(t, l, "client-crashing")).Work(t.Context(), name, func(mail string) {
+		note(l, "%s crashes before the mail to %s is out", name, mail)
 		crashed <- l.Cut("client-crashing", "*")
 		<-t.Context().Done()
 		runtime.Goexit()
@@ -135,5 +142,14 @@ func (s *sentMails) expect(t *testing.T, story string, maxRepeats int) {
 	if !s.hasAll() || len(got) > 3+maxRepeats {
 		first := got[:min(len(got), 8)]
 		t.Fatalf("%s. %d mails went to %q, want one each to ann, bob and cat", story, len(got), first)
+	}
+}
+
+func (s *sentMails) expectOrder(t *testing.T) {
+	t.Helper()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !slices.IsSorted(s.mails) {
+		t.Fatalf("the list's order is ann, bob, cat, but the only worker has sent %q", s.mails)
 	}
 }

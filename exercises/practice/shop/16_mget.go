@@ -11,9 +11,7 @@ import (
 type Catalog struct{ rdb *redis.ClusterClient }
 
 func OpenCatalog(env Env) *Catalog {
-	rdb := redis.NewClusterClient(&redis.ClusterOptions{
-		Addrs: env.Nodes, Dialer: env.Dialer, ContextTimeoutEnabled: true,
-	})
+	rdb := redis.NewClusterClient(env.ClusterOptions())
 	env.CloseAtExit(rdb)
 	return &Catalog{rdb}
 }

@@ -36,6 +36,7 @@ func TestMget(t *testing.T) {
 		noError(t, "Names", names()) // it may open more connections
 		l.Cut(l.MasterOf(t, "name:0").ID(), "*", lab.ReplicationLink)
 		want[2] = "Green tea"
+		note(l, "the other team sets name:0 to Green tea")
 		noError(t, "changing a name", admin.Set(ctx, "name:0", want[2], 0).Err())
 		noError(t, "Names after a change", returnsWithin(t, time.Second, "with round trips of 100ms, Names", names))
 		noError(t, "Names", returnsWithin(t, time.Second, "with round trips of 100ms and no key, Names", func() error {

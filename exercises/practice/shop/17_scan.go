@@ -13,9 +13,7 @@ import (
 type Sessions struct{ rdb *redis.ClusterClient }
 
 func OpenSessions(env Env) *Sessions {
-	rdb := redis.NewClusterClient(&redis.ClusterOptions{
-		Addrs: env.Nodes, Dialer: env.Dialer, ContextTimeoutEnabled: true,
-	})
+	rdb := redis.NewClusterClient(env.ClusterOptions())
 	env.CloseAtExit(rdb)
 	return &Sessions{rdb}
 }

@@ -46,6 +46,7 @@ func TestScan(t *testing.T) {
 		time.Sleep(5 * time.Second) // by now, all nodes list the replicas as online
 		old := l.MasterOf(t, "session:00")
 		l.Cut(old.ID(), "*", lab.ReplicationLink)
+		note(l, "session:00 ends, and its master deletes it")
 		mustDo(t, old, "DEL", "session:00")
 		want = want[1:]
 		noError(t, "All while a replica still has a session that has ended", all())
@@ -71,6 +72,7 @@ func TestScan(t *testing.T) {
 		worksWithin(t, 10*time.Second, "MIGRATE", func() error {
 			return move.From.Do(ctx, "MIGRATE", master.Host(), master.Port(), key, 0, 5000, "COPY").Err()
 		})
+		note(l, "%s is moving, and two masters have it", key)
 		noError(t, "All while a session moves", all())
 	})
 

@@ -14,7 +14,9 @@ func OpenRatings(env Env) *Ratings {
 	rdb := redis.NewClusterClient(&redis.ClusterOptions{
 		Addrs: env.Nodes, Dialer: env.Dialer, ContextTimeoutEnabled: true,
 		// Give up on a silent node quickly, also while asking it for the slot map.
-		ReadTimeout: 500 * time.Millisecond, DialTimeout: 500 * time.Millisecond, DialerRetries: 1,
+		ReadTimeout: time.Second, DialTimeout: time.Second, DialerRetries: 1,
+		// A dead master can't reply MOVED, which would make the client look again.
+		ClusterStateReloadInterval: time.Second,
 	})
 	env.CloseAtExit(rdb)
 	return &Ratings{rdb}
@@ -25,9 +27,5 @@ func OpenRatings(env Env) *Ratings {
 func (r *Ratings) Rate(ctx context.Context, sku string, stars int) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
-	err := r.rdb.Set(ctx, "stars:"+sku, stars, 0).Err()
-	if err != nil {
-		r.rdb.ReloadState(ctx) // a dead master can't reply MOVED, which would make the client look again
-	}
-	return err
+	return r.rdb.Set(ctx, "stars:"+sku, stars, 0).Err()
 }

@@ -11,7 +11,7 @@ import (
 )
 
 func TestSlotMap(t *testing.T) {
-	for _, takeDown := range []func(*lab.Node) error{(*lab.Node).Pause, (*lab.Node).Kill} {
+	for _, takeDown := range []func(*lab.Node) error{(*lab.Node).Pause, (*lab.Node).Kill, (*lab.Node).PowerOff} {
 		withLab(t, clusterLab(), func(t *testing.T, l *lab.Lab) {
 			ctx, env := t.Context(), labEnv(t, l, "client-shop")
 			conns := spyOnConnections(&env)

@@ -25,9 +25,9 @@ func TestReshard(t *testing.T) {
 		noError(t, "opening the slot", err)
 		_, err = move.Keys(ctx, 1)
 		noError(t, "moving a key", err)
-		l.Note("", lab.EventFault, "ann's slot begins to move to "+move.To.ID()+", with one of its two keys", nil)
+		note(l, "ann's slot begins to move to %s, with one of its two keys", move.To.ID())
 		impatient, cancel := context.WithCancel(ctx)
-		time.AfterFunc(7*time.Second, cancel)
+		cancelAfter(l, 7*time.Second, cancel)
 		err = returnsWithin(t, 9*time.Second, "with a context that ends after 7s, Redeem", func() error {
 			return loyalty.Redeem(impatient, "ann", 10)
 		})
@@ -35,14 +35,17 @@ func TestReshard(t *testing.T) {
 			t.Fatalf("during a reshard, Redeem = %v; want it to wait until ctx ends, and then to fail", err)
 		}
 
-		time.AfterFunc(longestWait()-4*time.Second, func() { _, _ = move.Keys(ctx, 1) })
 		moved := make(chan error, 1)
 		time.AfterFunc(longestWait(), func() {
-			_, err := move.Finish(ctx)
+			note(l, "ann's second key moves, and the reshard is interrupted")
+			_, err := move.Keys(ctx, 1)
 			moved <- err
 		})
-		noError(t, "Redeem during a long reshard", returnsWithin(t, 2*longestWait(), "Redeem", redeemTen))
-		noError(t, "moving the slot", errors.Join(<-moved, l.WaitReady(ctx)))
+		const what = "both keys have moved and the slot is still open, but Redeem"
+		noError(t, "Redeem during a long reshard", returnsWithin(t, longestWait()+time.Minute, what, redeemTen))
+		noError(t, "moving a key", <-moved)
+		_, err = move.Finish(ctx)
+		noError(t, "moving the slot", errors.Join(err, l.WaitReady(ctx)))
 
 		move.To.Kill()
 		master, err := l.WaitMasterOf(ctx, "ann", move.To)
@@ -52,6 +55,7 @@ func TestReshard(t *testing.T) {
 			t.Fatalf("after redeeming 3 × 10 of 100 points, ann has %s", account(t, l))
 		}
 
+		note(l, "the test sets ann's credit to n/a")
 		mustDo(t, master, "SET", "credit:{ann}", "n/a")
 		err = returnsWithin(t, time.Second, "with a credit that isn't a number, Redeem", redeemTen)
 		if err == nil || master.Get("points:{ann}") != "70" {

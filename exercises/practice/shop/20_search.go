@@ -12,10 +12,7 @@ import (
 type Checkout struct{ rdb *redis.Client }
 
 func OpenCheckout(env Env) *Checkout {
-	rdb := redis.NewFailoverClient(&redis.FailoverOptions{
-		MasterName: env.MasterName, SentinelAddrs: env.Sentinels, Dialer: env.Dialer, ContextTimeoutEnabled: true,
-		ReadTimeout: time.Second, // gets past a frozen sentinel: see exercise 11
-	})
+	rdb := redis.NewFailoverClient(env.SentinelOptions())
 	env.CloseAtExit(rdb)
 	return &Checkout{rdb}
 }

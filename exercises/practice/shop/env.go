@@ -4,9 +4,11 @@
 //
 //   - Redis loses a write that it has acknowledged, or a key has another type than the comment names.
 //   - The network delays a request that has timed out, so that it arrives after a later one.
-//   - A sentinel's host is off, or a sentinel is cut off from the shop or from other sentinels.
+//   - A replaced master still answers the shop, while the shop's sentinel is down or hasn't heard of the failover.
+//   - No sentinel answers when the shop needs a new connection.
+//   - With sentinels or in a cluster, a healthy node takes over a second to answer.
 //   - A node leaves its cluster, or is cut off from the rest of its cluster but still answers the shop.
-//   - An outage, a reshard or a wait lasts for more than ten minutes.
+//   - An outage or a wait lasts for more than ten minutes.
 package shop
 
 import (

@@ -43,7 +43,7 @@ func sweepLab(t *testing.T, topology lab.Topology, test sweep.Body) {
 	switch {
 	case t.Failed():
 	case isOnRealRedis():
-		t.Log("not swept: a sweep needs the lab's own server")
+		t.Log("not swept: in real time, a sweep would take minutes")
 	default:
 		t.Run("sweep", func(t *testing.T) { inproc.Sweep(t, topology, test) })
 	}
@@ -89,10 +89,23 @@ func mustDo(t *testing.T, n *lab.Node, command ...any) {
 	noError(t, fmt.Sprint(command[0], " on ", n.ID()), n.Do(t.Context(), command...).Err())
 }
 
+// note adds what the test does to the story of a failure, which otherwise has only faults and the shop's commands.
+func note(l *lab.Lab, format string, args ...any) {
+	l.Note("", lab.EventTestStep, fmt.Sprintf(format, args...), nil)
+}
+
+// cancelAfter plays a caller who goes away.
+func cancelAfter(l *lab.Lab, d time.Duration, cancel context.CancelFunc) {
+	time.AfterFunc(d, func() {
+		note(l, "the caller cancels its context")
+		cancel()
+	})
+}
+
 // ageKeys shortens the life of all keys by d, which is quicker than to wait.
 func ageKeys(t *testing.T, l *lab.Lab, d time.Duration) {
 	t.Helper()
-	l.Note("", lab.EventFault, fmt.Sprint("keys expire as if ", d, " had passed"), nil)
+	note(l, "keys expire as if %s had passed", d)
 	master := l.Master(t)
 	for _, key := range master.Keys() {
 		ttl := master.TTL(key)
@@ -107,7 +120,10 @@ func refuseWrites(t *testing.T, l *lab.Lab, master *lab.Node) (accept func()) {
 	t.Helper()
 	l.Note("", lab.EventFault, master.ID()+" refuses writes", nil)
 	mustDo(t, master, "CONFIG", "SET", "min-replicas-to-write", 9)
-	return func() { mustDo(t, master, "CONFIG", "SET", "min-replicas-to-write", 0) }
+	return func() {
+		note(l, "%s accepts writes again", master.ID())
+		mustDo(t, master, "CONFIG", "SET", "min-replicas-to-write", 0)
+	}
 }
 
 // longestWait returns the longest outage that a contract covers. In real time, that would take too long.
@@ -145,6 +161,17 @@ func killAndReplaceMaster(t *testing.T, l *lab.Lab) (old *lab.Node) {
 	_, err := l.WaitFailover(t.Context(), lab.MyMaster, old.Addr())
 	noError(t, "waiting for the failover", err)
 	return old
+}
+
+// sentinelInUse returns the sentinel that the shop listens to, or else the first one.
+func sentinelInUse(t *testing.T, l *lab.Lab) *lab.Node {
+	for _, sentinel := range l.Sentinels() {
+		listeners, _ := sentinel.Do(t.Context(), "CLIENT", "LIST", "TYPE", "pubsub").Text()
+		if listeners != "" {
+			return sentinel
+		}
+	}
+	return l.Sentinels()[0]
 }
 
 // noError ends the test if something that must work has failed.

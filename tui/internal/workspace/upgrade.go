@@ -35,9 +35,9 @@ func (u Upgraded) Paragraphs() []say.Text {
 		return []say.Text{say.Textf("Your folder already has the latest tests.", "你的目录已经是最新的测试。")}
 	}
 	texts := []say.Text{say.Textf(
-		"Your folder now has the stricter tests. Read each function's comment again: it states what its test judges. "+
+		"Your folder now has the latest tests. Read each function's comment again: it states what its test judges. "+
 			"The subfolder `%s` has your earlier files and passes.",
-		"你的目录已换成更严格的测试。请重新阅读每个函数的注释：它说明了测试的要求。原来的文件和通过记录保存在子目录 `%s` 中。",
+		"你的目录已换成最新的测试。请重新阅读每个函数的注释：它说明了测试的要求。原来的文件和通过记录保存在子目录 `%s` 中。",
 		filepath.Base(u.Backup))}
 	if len(u.Replaced) > 0 {
 		texts = append(texts, say.Textf("Your edits to these files are now only in that subfolder: `%s`",

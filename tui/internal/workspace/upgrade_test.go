@@ -2,6 +2,7 @@ package workspace
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -42,7 +43,7 @@ func wantFiles(t *testing.T, dir string, files map[string]string) {
 }
 
 func TestDeletedFilesComeFromTheFoldersEdition(t *testing.T) {
-	for _, edition := range []practice.Edition{practice.First, practice.Latest} {
+	for _, edition := range []practice.Edition{practice.First, practice.Second, practice.Latest} {
 		w := folderOf(t, edition)
 		for _, pattern := range []string{"*_test.go", "2*", editionFile} {
 			remove(t, w, pattern)
@@ -110,21 +111,39 @@ func TestUpgradeLosesNothing(t *testing.T) {
 // A learner's code may mix the editions: they keep it in an upgrade, and an old folder shows the latest solutions.
 func TestEditionsFitEachOther(t *testing.T) {
 	testset.Release.Only(t)
-	old, latest := open(t, folderOf(t, practice.First).Dir), open(t, t.TempDir())
-	exercises := practice.First.Exercises()
-	for _, ex := range exercises {
+	for edition := practice.First; edition < practice.Latest; edition++ {
+		t.Run(fmt.Sprint(edition), func(t *testing.T) { checkFitsLatest(t, edition) })
+	}
+}
+
+func checkFitsLatest(t *testing.T, edition practice.Edition) {
+	old, latest := open(t, folderOf(t, edition).Dir), open(t, t.TempDir())
+	var fitting, others []practice.Exercise
+	for _, ex := range edition.Exercises() {
 		write(t, latest.Path(ex), read(t, old.Path(ex)))
-		write(t, old.Path(ex), ex.Solution())
+		if edition.FitsSolution(ex) {
+			fitting = append(fitting, ex)
+			write(t, old.Path(ex), ex.Solution())
+		} else {
+			others = append(others, ex)
+		}
 	}
 	if _, err := latest.tryOut(t.Context(), nil); err != nil {
-		t.Errorf("the first starters with the latest tests: %v", err)
+		t.Errorf("the old starters with the latest tests: %v", err)
 	}
-	_, err := old.RunEach(t.Context(), exercises, func(ex practice.Exercise, a Attempt) {
+	_, err := old.RunEach(t.Context(), fitting, func(ex practice.Exercise, a Attempt) {
 		if a.Outcome != Passed {
-			t.Errorf("the latest %s with the first tests: %s: %q", ex.File, a.Verdict(), a.Output)
+			t.Errorf("the latest %s with the old tests: %s: %q", ex.File, a.Verdict(), a.Output)
 		}
 	})
 	if err != nil {
 		t.Fatal(err)
+	}
+	for _, ex := range others {
+		write(t, old.Path(ex), ex.Solution())
+		if a, err := old.Run(t.Context(), ex); a.Outcome == Passed || err != nil {
+			t.Errorf("the latest %s: %s, %v; want it to need the upgrade", ex.File, a.Verdict(), err)
+		}
+		write(t, old.Path(ex), edition.Files()[ex.File])
 	}
 }

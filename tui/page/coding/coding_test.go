@@ -118,6 +118,20 @@ func TestSavingRerunsTheTest(t *testing.T) {
 	s.want("4. A leaked connection", "TestLeak: wrong")
 }
 
+func TestSolutionSaysThatItNeedsTheUpgrade(t *testing.T) {
+	for _, isOld := range []bool{true, false} {
+		s := openScreen(t, say.En, &fakeWorkspace{isOld: isOld}, nil)
+		for number := 1; number <= 11; number++ {
+			s.press("s")
+			got, want := strings.Contains(s.View(), "needs the upgrade"), isOld && number == 11
+			if got != want {
+				t.Errorf("warns = %v, want %v:\n%s", got, want, s.View())
+			}
+			s.press("→")
+		}
+	}
+}
+
 func TestUpgradeNeedsConsent(t *testing.T) {
 	w := &fakeWorkspace{isOld: true, passed: []string{"pipeline"}}
 	s := openScreen(t, say.En, w, nil)

@@ -14,6 +14,7 @@ import (
 // upgrade is the offer of the latest tests to an older folder, and its result.
 type upgrade struct {
 	isAvailable bool
+	from        practice.Edition // of the folder
 	result      workspace.Upgraded
 }
 
@@ -21,7 +22,7 @@ type upgrade struct {
 func (m *Model) loadCourse() {
 	edition := m.workspace.Edition()
 	m.exercises, m.passed = edition.Exercises(), m.workspace.Passed()
-	m.upgrade.isAvailable = edition != practice.Latest
+	m.upgrade.from, m.upgrade.isAvailable = edition, edition != practice.Latest
 }
 
 func (m *Model) asksToUpgrade() bool { return m.shown == page.UpgradeTests && m.upgrade.isAvailable }

@@ -103,10 +103,7 @@ func (m *Model) pane(width int) (title string, lines []string) {
 	case m.shown == page.AskHint:
 		return i18n.PracticeHints.In(c.Lang), m.hintLines(width)
 	case m.shown == page.SolveStep:
-		ex := m.exercises[m.current]
-		code := strings.Split(strings.ReplaceAll(strings.TrimSpace(ex.Solution()), "\t", "  "), "\n")
-		explanation := c.Markdown.Lines(ex.Explanation.In(c.Lang), width)
-		return i18n.PracticeSolution.In(c.Lang), slices.Concat(explanation, []string{""}, code)
+		return i18n.PracticeSolution.In(c.Lang), m.solutionLines(width)
 	case m.shown == page.UpgradeTests:
 		return i18n.PracticeUpgradeTitle.In(c.Lang), m.upgradeLines(width)
 	case m.job != nil:
@@ -161,6 +158,16 @@ func (m *Model) busyPane(width int) (title string, lines []string) {
 		lines = widget.WrapStyled(c.Theme.Faint, i18n.PracticeSlowRun.In(c.Lang), width)
 	}
 	return fmt.Sprintf(activity.In(c.Lang), int(took.Seconds())), lines
+}
+
+func (m *Model) solutionLines(width int) []string {
+	c, ex := m.common, m.exercises[m.current]
+	var warning []string
+	if !m.upgrade.from.FitsSolution(ex) {
+		warning = widget.WrapStyled(c.Theme.Warn, i18n.PracticeSolutionNeedsKey.In(c.Lang), width)
+	}
+	code := strings.Split(strings.ReplaceAll(strings.TrimSpace(ex.Solution()), "\t", "  "), "\n")
+	return paragraphs(warning, c.Markdown.Lines(ex.Explanation.In(c.Lang), width), code)
 }
 
 func (m *Model) hintLines(width int) (lines []string) {

@@ -16,7 +16,8 @@ func OpenPayments(env Env) *Payments {
 }
 
 // Await returns the next message about an order's payment, or an error at the deadline of ctx.
-// If its connection breaks, it may fail earlier or miss the message. It need not notice that ctx is cancelled.
+// If ctx is cancelled, it returns an error within a second, unless Redis is silent.
+// If its connection breaks, it may fail earlier or miss the message.
 // Many calls run at the same time, even for one order.
 // Calls that have returned don't pile up connections, subscriptions or goroutines.
 func (p *Payments) Await(ctx context.Context, orderID string) (string, error) {

@@ -33,11 +33,22 @@ func (p *Profiles) Save(ctx context.Context, user, address string) (version int6
 // Load returns an address that is at least as new as the version in the cookie, on any instance of the shop.
 // Without a cookie, the version is 0. If the customer has never saved an address, the error is redis.Nil.
 // Load asks the master if, and only if, the replica doesn't answer, or its address is missing or too old.
+// A silent replica leaves the master enough time, even if ctx has a deadline of 300 ms.
 // If the master doesn't answer then, Load fails. It may take some seconds to notice that the replica is back.
 func (p *Profiles) Load(ctx context.Context, user string, version int64) (string, error) {
-	address, err := p.replica.HGet(ctx, "profile:"+user, "address").Result()
+	quick, cancel := withHalfTheTime(ctx)
+	defer cancel()
+	address, err := p.replica.HGet(quick, "profile:"+user, "address").Result()
 	if err == nil {
 		return address, nil
 	}
 	return p.master.HGet(ctx, "profile:"+user, "address").Result()
+}
+
+// withHalfTheTime returns a context for the replica, which leaves the other half for the master.
+func withHalfTheTime(ctx context.Context) (context.Context, context.CancelFunc) {
+	if deadline, ok := ctx.Deadline(); ok {
+		return context.WithTimeout(ctx, time.Until(deadline)/2)
+	}
+	return context.WithCancel(ctx)
 }

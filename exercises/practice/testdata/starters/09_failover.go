@@ -3,7 +3,6 @@ package shop
 import (
 	"context"
 	"net"
-	"time"
 
 	"github.com/redis/go-redis/v9"
 )
@@ -20,8 +19,7 @@ func OpenVisits(ctx context.Context, env Env) (*Visits, error) {
 	}
 	rdb := redis.NewClient(&redis.Options{
 		Addr: net.JoinHostPort(master[0], master[1]), Dialer: env.Dialer, ContextTimeoutEnabled: true,
-		ReadTimeout: time.Second,
-		MaxRetries:  -1, // after a lost reply, a retry would count twice
+		MaxRetries: -1, // after a lost reply, a retry would count twice
 	})
 	env.CloseAtExit(rdb)
 	return &Visits{rdb}, nil
@@ -29,6 +27,6 @@ func OpenVisits(ctx context.Context, env Env) (*Visits, error) {
 
 // Add counts a visit: once if it returns nil, and at most once otherwise. It reuses its connections.
 // During a failover, it may fail, and Redis may lose the latest visits.
-// Five seconds after a failover, it counts on the new master, whether the old one is dead or alive.
-// In this exercise, all sentinels stay up.
+// Five seconds after the sentinels announce a new master, it counts there, whether the old one is dead or alive.
+// All sentinels are up during a failover. At other times, Add goes on working while they are down.
 func (v *Visits) Add(ctx context.Context) error { return v.rdb.Incr(ctx, "visits").Err() }

@@ -17,12 +17,12 @@ type Settings struct{ rdb *redis.Client }
 func OpenSettings(env Env) *Settings {
 	rdb := redis.NewFailoverClient(&redis.FailoverOptions{
 		MasterName: env.MasterName, SentinelAddrs: env.Sentinels[:1], ContextTimeoutEnabled: true,
-		ReadTimeout:     500 * time.Millisecond, // gets past a frozen sentinel: see exercise 11
-		ConnMaxLifetime: 3 * time.Second,        // leaves an old master even if no sentinel announces the new one
-		DialerRetries:   1,
+		MaxRetries: -1,
+		// A silent sentinel must fail well within DialTimeout (5 s), or go-redis asks it again for minutes.
+		ReadTimeout:   time.Second,
+		DialerRetries: 1,
 		Dialer: func(ctx context.Context, network, addr string) (net.Conn, error) {
-			// A sentinel whose host is off must not use up DialTimeout, or go-redis asks it again for minutes.
-			ctx, cancel := context.WithTimeout(ctx, 500*time.Millisecond)
+			ctx, cancel := context.WithTimeout(ctx, time.Second)
 			defer cancel()
 			return env.Dialer(ctx, network, addr)
 		},
@@ -31,7 +31,8 @@ func OpenSettings(env Env) *Settings {
 	return &Settings{rdb}
 }
 
-// Get returns a setting from the master that the sentinels name. It works again within ten seconds of a failover.
+// Get returns a setting from the master that the sentinels name. It works again within ten seconds of a failover,
+// even if a sentinel has lost power with the master. It goes on working on a healthy master while all are down.
 func (s *Settings) Get(ctx context.Context, name string) (string, error) {
 	return s.rdb.HGet(ctx, "settings", name).Result()
 }

@@ -14,12 +14,7 @@ import (
 type Banner struct{ rdb *redis.Client }
 
 func OpenBanner(env Env) *Banner {
-	rdb := redis.NewFailoverClient(&redis.FailoverOptions{
-		MasterName: env.MasterName, SentinelAddrs: env.Sentinels, Dialer: env.Dialer, ContextTimeoutEnabled: true,
-		ReadTimeout: time.Second,            // gets past a frozen sentinel: see exercise 11
-		MaxRetries:  -1,                     // Follow has its own retries
-		PoolSize:    1, ConnMaxIdleTime: -1, // a new connection would have to wait for a sentinel
-	})
+	rdb := redis.NewFailoverClient(env.SentinelOptions())
 	env.CloseAtExit(rdb)
 	return &Banner{rdb}
 }

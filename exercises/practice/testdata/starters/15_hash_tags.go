@@ -12,9 +12,7 @@ import (
 type Carts struct{ rdb *redis.ClusterClient }
 
 func OpenCarts(env Env) *Carts {
-	rdb := redis.NewClusterClient(&redis.ClusterOptions{
-		Addrs: env.Nodes, Dialer: env.Dialer, ContextTimeoutEnabled: true,
-	})
+	rdb := redis.NewClusterClient(env.ClusterOptions())
 	env.CloseAtExit(rdb)
 	return &Carts{rdb}
 }

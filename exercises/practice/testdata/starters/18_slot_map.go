@@ -14,7 +14,7 @@ func OpenRatings(env Env) *Ratings {
 	rdb := redis.NewClusterClient(&redis.ClusterOptions{
 		Addrs: env.Nodes, Dialer: env.Dialer, ContextTimeoutEnabled: true,
 		// Give up on a silent node quickly, also while asking it for the slot map.
-		ReadTimeout: 500 * time.Millisecond, DialTimeout: 500 * time.Millisecond, DialerRetries: 1,
+		ReadTimeout: time.Second, DialTimeout: time.Second, DialerRetries: 1,
 	})
 	env.CloseAtExit(rdb)
 	return &Ratings{rdb}

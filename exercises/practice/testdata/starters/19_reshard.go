@@ -2,7 +2,6 @@ package shop
 
 import (
 	"context"
-	"time"
 
 	"github.com/redis/go-redis/v9"
 )
@@ -11,12 +10,7 @@ import (
 type Loyalty struct{ rdb *redis.ClusterClient }
 
 func OpenLoyalty(env Env) *Loyalty {
-	rdb := redis.NewClusterClient(&redis.ClusterOptions{
-		Addrs: env.Nodes, Dialer: env.Dialer, ContextTimeoutEnabled: true,
-		// Give up on a silent node quickly, also while asking it for the slot map.
-		ReadTimeout: 500 * time.Millisecond, DialTimeout: 500 * time.Millisecond, DialerRetries: 1,
-		MaxRedirects: -1, // never send a command twice: it might redeem twice
-	})
+	rdb := redis.NewClusterClient(env.ClusterOptions())
 	env.CloseAtExit(rdb)
 	return &Loyalty{rdb}
 }
@@ -28,16 +22,18 @@ const redeem = `
 	redis.call("DECRBY", KEYS[1], ARGV[1])
 	return redis.call("INCRBY", KEYS[2], ARGV[1])`
 
+// redeemCommand is a command that go-redis doesn't repeat after a lost reply. It still follows MOVED and ASK.
+type redeemCommand struct{ *redis.Cmd }
+
+func (redeemCommand) NoRetry() bool { return true }
+
 // Redeem turns one or more points into credit in one step: once if it returns nil, and at most once otherwise.
 // Their balance may become negative. If a key doesn't hold a number, it fails at once.
-// A reshard may make it wait, but not fail. When ctx ends, it returns within two seconds.
-// It may fail if a connection or a master does, or if a reply takes half a second, as while a large key moves.
+// A reshard never makes it fail. It waits only while no master has both keys, even if the reshard is never finished.
+// When ctx ends, it returns within two seconds.
+// It may fail if a connection or a master does, or if a reply takes a second, as while a large key moves.
 // A caller who keeps trying succeeds within five seconds of an election.
 func (y *Loyalty) Redeem(ctx context.Context, user string, points int) error {
-	keys := []string{"points:{" + user + "}", "credit:{" + user + "}"}
-	err := y.rdb.Eval(ctx, redeem, keys, points).Err()
-	if err != nil {
-		y.rdb.ReloadState(ctx)
-	}
-	return err
+	args := []any{"eval", redeem, 2, "points:{" + user + "}", "credit:{" + user + "}", points}
+	return y.rdb.Process(ctx, redeemCommand{redis.NewCmd(ctx, args...)})
 }
