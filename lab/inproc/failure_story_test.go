@@ -64,6 +64,18 @@ func TestFailureTellsAShortStory(t *testing.T) {
 `)
 }
 
+func TestStoryShowsEachStepOfASlotMove(t *testing.T) {
+	got := storyOf(t, lab.Cluster(3, 0), func(t *testing.T, l *lab.Lab) {
+		ctx, c, other := t.Context(), ownClient(l, -1), l.MustNode("node-2").ClusterID()
+		c.Do(ctx, "CLUSTER", "SETSLOT", 1, "MIGRATING", other)
+		c.Do(ctx, "CLUSTER", "GETKEYSINSLOT", 1, 10)
+		c.Do(ctx, "CLUSTER", "SETSLOT", 1, "STABLE")
+		c.Do(ctx, "CLUSTER", "SETSLOT", 1, "NODE", other)
+		c.Do(ctx, "ASKING")
+	})
+	testkit.Match(t, "story", got, "…1 MIGRATING…GETKEYSINSLOT…1 STABLE…1 NODE…ASKING → node-1: OK…")
+}
+
 func TestStoryKeepsTheTestsLastSteps(t *testing.T) {
 	got := storyOf(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
 		for i := range 5 {

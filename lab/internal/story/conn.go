@@ -59,8 +59,8 @@ func (c *conn) giveUp() {
 	c.transcript.activity.NoteSuccess()
 }
 
-// chores are the commands that libraries send by themselves.
-var chores = strings.Fields("ASKING AUTH CLIENT COMMAND HELLO INFO PING READONLY SENTINEL")
+// chores are the commands that libraries send by themselves. ASKING isn't listed: it explains the next reply.
+var chores = strings.Fields("AUTH CLIENT COMMAND HELLO INFO PING READONLY SENTINEL")
 
 func (c *conn) newExchange(name string) *exchange {
 	e := &exchange{Route: c.route, conn: c.number, sentAt: time.Now(), seq: c.transcript.lastSeq(), name: name}
@@ -75,6 +75,7 @@ func (c *conn) noteCommand(command tap.Command) func(resp.Value) {
 	e := c.newExchange(command.Name)
 	if !e.isHidden {
 		e.text, e.key = CommandText(command), traffic.KeyOf(command.Args)
+		e.action = adminAction(command)
 	}
 	c.transcript.mu.Lock()
 	defer c.transcript.mu.Unlock()
@@ -84,6 +85,20 @@ func (c *conn) noteCommand(command tap.Command) func(resp.Value) {
 		c.failPending()
 	}
 	return c.noteReply
+}
+
+// adminAction returns the words that say what an administrator's command does, such as "SETSLOT IMPORTING".
+// It returns "" for other commands.
+func adminAction(c tap.Command) string {
+	hasAction := slices.Contains([]string{"CLUSTER", "CONFIG", "REPLICAOF", "SLAVEOF"}, c.Name)
+	if !hasAction || len(c.Args) < 2 {
+		return ""
+	}
+	action := strings.ToUpper(string(c.Args[1]))
+	if action == "SETSLOT" && len(c.Args) > 3 {
+		action += " " + strings.ToUpper(string(c.Args[3]))
+	}
+	return action
 }
 
 func (c *conn) noteReply(v resp.Value) {

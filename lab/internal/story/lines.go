@@ -80,10 +80,10 @@ type similarity struct {
 	isWaiting bool
 }
 
-type request struct{ client, node, name, keyPattern string }
+type request struct{ client, node, name, action, keyPattern string }
 
 func (e *exchange) similarity() similarity {
-	s := similarity{request{e.Client, e.Node, e.name, traffic.Pattern(e.key)}, e.failure, e.endedAt.IsZero()}
+	s := similarity{request{e.Client, e.Node, e.name, e.action, traffic.Pattern(e.key)}, e.failure, e.endedAt.IsZero()}
 	if e.name == "WAIT" || e.result.En == "nil" { // here the reply says whether it worked
 		s.outcome = e.result.En
 	}

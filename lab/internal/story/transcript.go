@@ -36,6 +36,7 @@ type exchange struct {
 	sentAt   time.Time
 	seq      uint64 // of the last event before it
 	name     string // in upper case
+	action   string // see adminAction
 	text     string // as it is typed, shortened
 	key      string
 	isHidden bool // libraries send it by themselves
@@ -122,7 +123,7 @@ func (t *Transcript) aroundFocus(old []*exchange) []*exchange {
 
 func (t *Transcript) succeed(e *exchange, reply string) {
 	e.endedAt, e.result = time.Now(), say.Text{En: reply}
-	if !e.isHidden {
+	if !e.isHidden && e.name != "ASKING" { // ASKING also succeeds in an endless loop of redirects
 		t.activity.NoteSuccess()
 	}
 }
