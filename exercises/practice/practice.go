@@ -36,10 +36,32 @@ type Exercise struct {
 	Test   string // the name of the test function
 	Lesson string // the ID of the lesson behind it
 
+	Section DocumentSection // whose steps the learner's code does; zero for most exercises
+
 	// Markdown:
 	Title, Task say.Text
 	Hints       []say.Text
 	Explanation say.Text // of the solution and its cost
+}
+
+// DocumentSection names a section of a source document, as package walkthrough numbers them.
+type DocumentSection struct {
+	DocumentID string // such as "document-4"
+	Number     string
+}
+
+// Link returns a line of Markdown with the command that opens the document. It is empty for the zero value.
+func (s DocumentSection) Link() say.Text {
+	if s == (DocumentSection{}) {
+		return say.Text{}
+	}
+	return say.Textf("Try it by hand: `redislab %s`, section %s", "动手试一试：`redislab %s`，第 %s 节",
+		s.DocumentID, s.Number)
+}
+
+// documentSections has the sections by exercise.
+var documentSections = map[string]DocumentSection{
+	"key-slot": {"document-1", "4.2.4"},
 }
 
 // outline lists the exercises in order, each with its lesson. An edition has those that its course describes.
@@ -66,6 +88,7 @@ var outline = []struct{ id, lesson string }{
 	{"search", "trouble/lose-a-write"},
 	{"your-test", "sentinel/lost-writes"},
 	{"your-sweep", "sentinel/twice-done"},
+	{"key-slot", "cluster/slots"},
 }
 
 // Exercises returns the latest edition of the course in order.
@@ -77,6 +100,7 @@ func Exercises() (all []Exercise) {
 			continue
 		}
 		ex := Exercise{Number: i + 1, ID: o.id, File: starterName(i + 1), Lesson: o.lesson, Test: "Test"}
+		ex.Section = documentSections[o.id]
 		for word := range strings.SplitSeq(o.id, "-") {
 			ex.Test += strings.ToUpper(word[:1]) + word[1:]
 		}
@@ -141,6 +165,10 @@ func readme(text string, lang say.Lang, exercises []Exercise) string {
 	for _, ex := range exercises {
 		text += fmt.Sprintf("\n## %d. %s\n\n`%s` · `go test -run %s`\n\n%s\n",
 			ex.Number, ex.Title.In(lang), ex.File, ex.Test, ex.Task.In(lang))
+		link := ex.Section.Link().In(lang)
+		if link != "" {
+			text += "\n" + link + "\n"
+		}
 	}
 	return text
 }

@@ -9,6 +9,7 @@ import (
 	"redislab/exercises"
 	"redislab/exercises/kit"
 	"redislab/exercises/practice"
+	"redislab/exercises/walkthrough"
 	"redislab/lab/say"
 )
 
@@ -29,6 +30,29 @@ func TestEachExerciseIsComplete(t *testing.T) {
 				t.Errorf("%s: %q has no Chinese", ex.ID, text.En)
 			}
 		}
+	}
+}
+
+func TestLinksNameSectionsOfTheDocuments(t *testing.T) {
+	files, links := practice.Files(), 0
+	for _, ex := range practice.Exercises() {
+		if ex.Section == (practice.DocumentSection{}) {
+			continue
+		}
+		links++
+		document, _ := walkthrough.FindRoute(ex.Section.DocumentID)
+		isLinked := func(s walkthrough.Section) bool { return s.Number == ex.Section.Number }
+		if !slices.ContainsFunc(document.Sections, isLinked) {
+			t.Errorf("%s: there is no section %v", ex.ID, ex.Section)
+		}
+		for name, lang := range map[string]say.Lang{"README.md": say.En, "README.zh.md": say.Zh} {
+			if !strings.Contains(files[name], ex.Task.In(lang)+"\n\n"+ex.Section.Link().In(lang)) {
+				t.Errorf("%s: %s has no link after the task", ex.ID, name)
+			}
+		}
+	}
+	if links == 0 {
+		t.Error("no exercise links to a document")
 	}
 }
 

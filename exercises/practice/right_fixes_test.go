@@ -93,4 +93,13 @@ var rightFixes = map[string][]fix{
 		`MustNode("node-3").Kill`, `MustNode("node-2").Pause`)},
 	"your-sweep": {right("also tries again", solution,
 		"return errors.Join", `other.Cash(t.Context(), "gift", "ann"); return errors.Join`)},
+	"key-slot": {
+		right("regular expression", solution, `"strings"`, `"regexp"`, "_, afterBrace…\n\t}",
+			`if m := regexp.MustCompile("^[^{]*[{]([^}]+)[}]").FindStringSubmatch(key); m != nil { key = m[1] }`),
+		right("one pass", starter, "return int(", `for i, start := 0, 0; i < len(key); i++ {
+				if key[i] == '{' && start == 0 { start = i + 1 }
+				if key[i] == '}' && start > 0 { if i > start { key = key[start:i] }; break }
+			}
+			return int(`),
+	},
 }

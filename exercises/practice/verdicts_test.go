@@ -50,6 +50,7 @@ var starterFailures = map[string]string{
 	"search":          "acknowledged writes",
 	"your-test":       "losesOrders = false, want true",
 	"your-sweep":      "cleared a service that loses the voucher",
+	"key-slot":        `KeySlot("cart:{ann}") = `,
 }
 
 func starter(ex practice.Exercise) attempt {

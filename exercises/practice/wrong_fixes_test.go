@@ -200,4 +200,13 @@ var wrongFixes = map[string][]fix{
 		wrong("takes an error for a flaw", solution, "keeps its promises", "err == nil &&", ""),
 		wrong("trusts the rival", solution, "to a rival", `"ann") == nil`, `"ann") == nil && false`),
 	},
+	"key-slot": {
+		wrong("hashes an empty tag", solution, `"cart:{}"`, ` && tag != ""`, ""),
+		wrong("needs no closing brace", solution, `"cart:{ann"`, "isClosed &&", "_ = isClosed;"),
+		wrong("last opening brace", solution, "{tea}",
+			"Cut(key,", `Cut(key[max(0, strings.LastIndex(key, "{")):],`),
+		wrong("first closing brace of the key", solution, `"cart:}{ann}"`,
+			"isClosed &&", `isClosed && strings.Index(key, "{") < strings.Index(key, "}") &&`),
+		wrong("hashes runes", solution, "购物车", "[]byte(text)", "text"),
+	},
 }

@@ -171,6 +171,10 @@ func (p practiceFlags) runHeadless(cmd *cobra.Command, root *settings, lang kit.
 	}
 	printLine(out, fmt.Sprintf("%d. %s: %s", ex.Number, ex.Title.In(lang), w.Path(ex)))
 	printParagraph(out, ex.Task.In(lang))
+	link := ex.Section.Link().In(lang)
+	if link != "" {
+		printParagraph(out, link)
+	}
 	stop := root.showProgress(cmd.ErrOrStderr(), say.Textf("compiling and testing", "正在编译和测试"))
 	attempt, err := w.Run(cmd.Context(), ex)
 	stop()

@@ -40,6 +40,10 @@ func (m *Model) layOut() []string {
 	if m.workspace != nil {
 		ex := m.exercises[m.current]
 		top = append(top, widget.Indent(" ", c.Markdown.Lines(ex.Task.In(c.Lang), c.Width-2))...)
+		link := ex.Section.Link().In(c.Lang)
+		if link != "" {
+			top = append(top, widget.Indent(" ", c.Markdown.Lines(link, c.Width-2))...)
+		}
 		edit := " " + i18n.PracticeEdit.In(c.Lang) + " " + c.Theme.Accent.Render(withTilde(m.workspace.Path(ex)))
 		top = append(top, widget.WrapLines(edit, c.Width)...)
 	}
