@@ -61,7 +61,8 @@ func (s DocumentSection) Link() say.Text {
 
 // documentSections has the sections by exercise.
 var documentSections = map[string]DocumentSection{
-	"key-slot": {"document-1", "4.2.4"},
+	"key-slot":  {"document-1", "4.2.4"},
+	"redirects": {"document-4", "6"},
 }
 
 // outline lists the exercises in order, each with its lesson. An edition has those that its course describes.
@@ -89,6 +90,7 @@ var outline = []struct{ id, lesson string }{
 	{"your-test", "sentinel/lost-writes"},
 	{"your-sweep", "sentinel/twice-done"},
 	{"key-slot", "cluster/slots"},
+	{"redirects", "clusterwork/half-moved"},
 }
 
 // Exercises returns the latest edition of the course in order.

@@ -102,4 +102,17 @@ var rightFixes = map[string][]fix{
 			}
 			return int(`),
 	},
+	"redirects": {
+		right("Conn", solution, "pipe :=…cmd.Val(), err", `conn := r.client(addr).Conn(); defer conn.Close()
+			if err := conn.Do(ctx, "ASKING").Err(); err != nil { return nil, err }
+			return conn.Do(ctx, args...).Result()`),
+		right("callers take turns", solution, "guesses int", "guesses int; turn sync.Mutex",
+			"isAsked := false", "isAsked := false; r.turn.Lock(); defer r.turn.Unlock()",
+			"pipe :=…cmd.Val(), err", `r.client(addr).Do(ctx, "ASKING"); return r.send(ctx, addr, false, args)`),
+		right("loads the slot map, and pauses", solution,
+			"for range 5 {", "for i := range 20 { time.Sleep(time.Duration(i) * 20 * time.Millisecond)",
+			"r.owners.Store(slot, addr)", `for _, s := range r.client(addr).ClusterSlots(ctx).Val() {
+				for n := s.Start; n <= s.End; n++ { r.owners.Store(n, s.Nodes[0].Addr) }
+			}`),
+	},
 }

@@ -51,6 +51,7 @@ var starterFailures = map[string]string{
 	"your-test":       "losesOrders = false, want true",
 	"your-sweep":      "cleared a service that loses the voucher",
 	"key-slot":        `KeySlot("cart:{ann}") = `,
+	"redirects":       "while the slot moves, GET cart:{ann} fails",
 }
 
 func starter(ex practice.Exercise) attempt {

@@ -209,4 +209,17 @@ var wrongFixes = map[string][]fix{
 			"isClosed &&", `isClosed && strings.Index(key, "{") < strings.Index(key, "}") &&`),
 		wrong("hashes runes", solution, "购物车", "[]byte(text)", "text"),
 	},
+	"redirects": {
+		wrong("remembers ASK", solution, "after ASK for another key", "if isMoved {", "{"),
+		wrong("forgets MOVED", solution, "after MOVED", "r.owners.Store(slot, addr)", ""),
+		wrong("ASKING through the pool", solution, "with a second caller",
+			"pipe :=…cmd.Val(), err", `r.client(addr).Do(ctx, "ASKING"); return r.send(ctx, addr, false, args)`),
+		wrong("always ASKING", solution, "as the first command", "if !isAsked {", "if false {"),
+		wrong("leaks a Conn", solution, "more connections", ".Pipeline()", ".Conn().Pipeline()"),
+		wrong("repeats a write", solution, "was lost", "MaxRetries: -1,", ""),
+		wrong("never gives up", solution, "more than 20 attempts", "for range 5", "for"),
+		wrong("stops after ASK", solution, "when MOVED follows ASK",
+			"if isMoved {", "if isAsked { return r.send(ctx, addr, true, args) } else {"),
+		wrong("keeps a dead owner", solution, "after a failover", "r.owners.Delete(slot)", ""),
+	},
 }
