@@ -63,6 +63,7 @@ func (s DocumentSection) Link() say.Text {
 var documentSections = map[string]DocumentSection{
 	"key-slot":  {"document-1", "4.2.4"},
 	"redirects": {"document-4", "6"},
+	"promote":   {"document-4", "2"},
 }
 
 // outline lists the exercises in order, each with its lesson. An edition has those that its course describes.
@@ -91,6 +92,7 @@ var outline = []struct{ id, lesson string }{
 	{"your-sweep", "sentinel/twice-done"},
 	{"key-slot", "cluster/slots"},
 	{"redirects", "clusterwork/half-moved"},
+	{"promote", "operations/manual-failover"},
 }
 
 // Exercises returns the latest edition of the course in order.

@@ -115,4 +115,16 @@ var rightFixes = map[string][]fix{
 				for n := s.Start; n <= s.End; n++ { r.owners.Store(n, s.Nodes[0].Addr) }
 			}`),
 	},
+	"promote": {
+		right("rewrites at the end", starter, "master_repl_offset", "slave_repl_offset", "return addr, nil",
+			`for _, rdb := range p.replicas { err = errors.Join(err, rdb.ConfigRewrite(ctx).Err()) }
+			return addr, err`),
+		right("pipeline, and waits for the links", solution, "if err := other.Do…\n\t}", `pipe := other.Pipeline()
+			pipe.SlaveOf(ctx, host, port); pipe.ConfigRewrite(ctx)
+			if _, err := pipe.Exec(ctx); err != nil { return "", err }
+			for other.InfoMap(ctx).Item("Replication", "master_link_status") != "up" {
+				if ctx.Err() != nil { return "", ctx.Err() }
+				time.Sleep(100 * time.Millisecond)
+			}}`),
+	},
 }

@@ -52,6 +52,7 @@ var starterFailures = map[string]string{
 	"your-sweep":      "cleared a service that loses the voucher",
 	"key-slot":        `KeySlot("cart:{ann}") = `,
 	"redirects":       "while the slot moves, GET cart:{ann} fails",
+	"promote":         "after its restart, node-2 is a replica of node-1",
 }
 
 func starter(ex practice.Exercise) attempt {

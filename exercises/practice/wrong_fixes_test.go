@@ -222,4 +222,18 @@ var wrongFixes = map[string][]fix{
 			"if isMoved {", "if isAsked { return r.send(ctx, addr, true, args) } else {"),
 		wrong("keeps a dead owner", solution, "after a failover", "r.owners.Delete(slot)", ""),
 	},
+	"promote": {
+		wrong("rewrites only the replicas", solution, "restart, node-3", "best.ConfigRewrite", "best.Ping"),
+		wrong("rewrites only the master", solution, "restart, node-2", "other.ConfigRewrite", "other.Ping"),
+		wrong("rewrites too early", starter, "after its restart", "info :=", "rdb.ConfigRewrite(ctx); info :="),
+		wrong("ignores a failed rewrite", solution, "can't save its new role",
+			"if err := other.ConfigRewrite…}", "other.ConfigRewrite(ctx)"),
+		wrong("compares text", solution, "Promote chose",
+			"offset > highest", "fmt.Sprint(offset) > fmt.Sprint(highest)"),
+		wrong("counts keys", solution, "Promote chose",
+			"if best == nil ||", "offset = rdb.DBSize(ctx).Val(); if best == nil ||"),
+		wrong("takes the offset from ROLE", solution, "Promote chose",
+			"if best == nil ||", `offset = rdb.Do(ctx, "ROLE").Val().([]any)[4].(int64); if best == nil ||`),
+		wrong("skips a dead replica", solution, "with a dead replica", `return nil, fmt.Errorf(…err)`, "continue"),
+	},
 }
