@@ -64,6 +64,7 @@ var documentSections = map[string]DocumentSection{
 	"key-slot":  {"document-1", "4.2.4"},
 	"redirects": {"document-4", "6"},
 	"promote":   {"document-4", "2"},
+	"move-slot": {"document-4", "6"},
 }
 
 // outline lists the exercises in order, each with its lesson. An edition has those that its course describes.
@@ -93,6 +94,7 @@ var outline = []struct{ id, lesson string }{
 	{"key-slot", "cluster/slots"},
 	{"redirects", "clusterwork/half-moved"},
 	{"promote", "operations/manual-failover"},
+	{"move-slot", "clusterwork/half-moved"},
 }
 
 // Exercises returns the latest edition of the course in order.

@@ -127,4 +127,20 @@ var rightFixes = map[string][]fix{
 				time.Sleep(100 * time.Millisecond)
 			}}`),
 	},
+	"move-slot": {
+		right("one key at a time", solution, "slot, 100)", "slot, 1)"),
+		right("counts the keys", starter, "if err := m.moveKeys…}", `for {
+			left, err := m.source.ClusterCountKeysInSlot(ctx, slot).Result()
+			if err != nil { return err }
+			if left == 0 { break }
+			if err := m.moveKeys(ctx, slot); err != nil { return err }}`),
+		right("keeps trying", solution, "sourceID, err :=", `for m.try(ctx, slot) != nil {
+				if ctx.Err() != nil { return ctx.Err() }
+				time.Sleep(10 * time.Millisecond)
+			}
+			return nil }
+			func (m *SlotMover) try(ctx context.Context, slot int) error { sourceID, err :=`),
+		right("pauses between batches", solution, "slot, 100)", "slot, 10)",
+			"for {", "for { time.Sleep(100 * time.Millisecond)"),
+	},
 }

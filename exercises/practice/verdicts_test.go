@@ -53,6 +53,7 @@ var starterFailures = map[string]string{
 	"key-slot":        `KeySlot("cart:{ann}") = `,
 	"redirects":       "while the slot moves, GET cart:{ann} fails",
 	"promote":         "after its restart, node-2 is a replica of node-1",
+	"move-slot":       "of 150 keys are lost",
 }
 
 func starter(ex practice.Exercise) attempt {
