@@ -92,6 +92,26 @@ func TestStoryKeepsTheTestsLastSteps(t *testing.T) {
 	}
 }
 
+func TestStoryShowsASilentHandshake(t *testing.T) {
+	got := storyOf(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
+		testkit.Must(t, l.Master(t).Pause())
+		ownClient(l, -1).Get(t.Context(), "k")
+	})
+	testkit.Equal(t, "silent handshakes in "+got, strings.Count(got, "HELLO → node-1: no reply"), 1)
+}
+
+func TestStoryLeavesOutRoutineReloads(t *testing.T) {
+	got := storyOf(t, lab.Cluster(3, 0), func(t *testing.T, l *lab.Lab) {
+		c := ownClient(l, -1)
+		for range 2 {
+			l.Note("", lab.EventTestStep, "something happens", nil)
+			c.ClusterShards(t.Context())
+			c.ClusterShards(t.Context())
+		}
+	})
+	testkit.Equal(t, "reloads in "+got, strings.Count(got, "CLUSTER shards"), 2)
+}
+
 func TestLongStoryKeepsItsEnd(t *testing.T) {
 	got := storyOf(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
 		c := ownClient(l, -1)

@@ -44,6 +44,12 @@ func (c *conn) failPending() {
 	}
 	for _, e := range c.pending {
 		c.transcript.fail(e, kind, result)
+		hasTimedOut := !c.wasDropped && e.endedAt.Sub(e.sentAt) >= minShownWait
+		if e.name == "HELLO" && hasTimedOut && !c.route.ToSentinel { // the command behind it was never sent
+			e.isHidden, e.text = false, e.name
+			e.sentAt, e.seq = e.endedAt, c.transcript.lastSeq() // like a failed dial, it stands where it ends
+			c.transcript.add(e)
+		}
 	}
 	c.pending = nil
 }

@@ -19,6 +19,7 @@ func (t *Transcript) Lines(events []view.Event, nameAt func(addr string) string)
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	exchanges := slices.DeleteFunc(slices.Clone(t.exchanges), func(e *exchange) bool { return e.isHidden })
+	exchanges = withoutRoutineReloads(exchanges)
 	style, waiting := styleFor(exchanges), eventLines(events, nameAt)
 	groupOf := groupSimilar(exchanges, waiting, SweepFault(events))
 	for _, e := range exchanges {
@@ -35,6 +36,20 @@ func (t *Transcript) Lines(events []view.Event, nameAt func(addr string) string)
 		}
 	}
 	return append(lines, waiting...)
+}
+
+// withoutRoutineReloads keeps only the first slot map that each client loads after an event. A client that reloads it
+// every second, from any node, would fill the story.
+func withoutRoutineReloads(exchanges []*exchange) []*exchange {
+	lastSeq := map[string]uint64{}
+	return slices.DeleteFunc(exchanges, func(e *exchange) bool {
+		if e.action != "SHARDS" || e.failure != "" || e.endedAt.IsZero() {
+			return false
+		}
+		seq, hasLoaded := lastSeq[e.Client]
+		lastSeq[e.Client] = e.seq
+		return hasLoaded && seq == e.seq
+	})
 }
 
 // minGroupSize is how many similar commands it takes to share a line.
