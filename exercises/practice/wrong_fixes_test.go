@@ -237,6 +237,8 @@ var wrongFixes = map[string][]fix{
 		wrong("skips a dead replica", solution, "with a dead replica", `return nil, fmt.Errorf(…err)`, "continue"),
 	},
 	"move-slot": {
+		wrong("stops at NOKEY", solution, "one batch has expired", "if err := m.source.Do(ctx, migrate...)…{",
+			`if reply, err := m.source.Do(ctx, migrate...).Text(); err != nil || reply == "NOKEY" {`),
 		wrong("one huge batch", starter, "want at most 100", "slot, 100)", "slot, 1000000)"),
 		wrong("ten batches", starter, "of 2500 keys are lost",
 			"if err := m.moveKeys…}", "for range 10 { if err := m.moveKeys(ctx, slot); err != nil { return err } }"),

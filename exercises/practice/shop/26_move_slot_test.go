@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -29,6 +30,7 @@ func TestMoveSlot(t *testing.T) {
 		})
 	}
 	runLabCase(t, "key-on-both-masters", masters, moverKeepsTheNewerCopy)
+	runLabCase(t, "batch-expires", masters, moverGoesOnAfterNokey)
 	runLabCase(t, "third-owner", masters, moverLeavesOtherSlotsAlone)
 
 	breakAtEachCommand(t, masters, func(t *testing.T, l *lab.Lab, breaker *linkBreaker) {
@@ -49,6 +51,32 @@ func moverKeepsTheNewerCopy(t *testing.T, l *lab.Lab) {
 	mustDo(t, s.source, "MIGRATE", s.target.Host(), s.target.Port(), s.key(1), 0, 5000, "COPY")
 	note(l, "an interrupted MIGRATE has left %s on both masters", s.key(1))
 	s.mustMove("Move with a key on both masters")
+}
+
+func moverGoesOnAfterNokey(t *testing.T, l *lab.Lab) {
+	s, env := newSlotMoveTest(t, l, 0), labEnv(t, l, "client-admin")
+	note(l, "150 keys arrive")
+	for i := range 150 {
+		mustDo(t, s.source, "SET", s.key(i), 1)
+	}
+	var hasStruck atomic.Bool
+	var expired atomic.Int64
+	interceptCommands(l, &env, func(_ string, command []string) bool {
+		if command[0] == "MIGRATE" && !hasStruck.Swap(true) {
+			note(l, "the keys of the first batch expire")
+			keys := slices.DeleteFunc(command, func(word string) bool { return !strings.HasPrefix(word, "{ann}") })
+			expired.Store(s.source.Client().Del(t.Context(), keys...).Val())
+		}
+		return true
+	})
+	mover := OpenSlotMover(env, s.source.Addr(), s.target.Addr())
+	if s.call(mover, longestWait()) != nil {
+		noError(t, "a second Move", s.call(mover, longestWait()))
+	}
+	got, want := len(s.target.Keys()), 150-int(expired.Load())
+	if got != want {
+		t.Fatalf("after one batch has expired, %d of the other %d keys have arrived", got, want)
+	}
 }
 
 func moverLeavesOtherSlotsAlone(t *testing.T, l *lab.Lab) {
