@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"maps"
 	"net"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
 
 	"github.com/moby/moby/client"
 
+	"redislab/docker/relay"
 	"redislab/lab"
 	"redislab/lab/proc"
 	"redislab/lab/say"
@@ -118,6 +120,7 @@ func (b *Backend) makeImages(ctx context.Context, s settings) error {
 
 // addServerProgram adds our server or the real one to the files, and makes it the pod's program.
 func (p *pod) addServerProgram(ctx context.Context, f imageFiles, real, samePlatform bool, arch string) (err error) {
+	f[cliPathInImage] = linkToRelay
 	if !real {
 		p.serverProgram = nodePathInImage
 		f[nodePathInImage], err = findProgram(ctx, nodePackagePath, arch)
@@ -135,8 +138,17 @@ func (p *pod) addServerProgram(ctx context.Context, f imageFiles, real, samePlat
 	}
 	p.serverProgram = "/" + strings.ToLower(p.server.Version.Product()) + "-server"
 	all, err := programWithLibraries(ctx, program, p.serverProgram)
+	if err != nil {
+		return err
+	}
 	maps.Copy(f, all)
-	return err
+	cli := filepath.Join(filepath.Dir(program), strings.Replace(p.serverProgram, "-server", "-cli", 1))
+	all, err = programWithLibraries(ctx, cli, relay.RealCLIPath)
+	if err != nil { // the server works without its client
+		delete(f, cliPathInImage)
+	}
+	maps.Copy(f, all)
+	return nil
 }
 
 // useImage has the nodes run in the user's image, to which it adds the relay. Helpers get an image without the user's ports and volumes.

@@ -35,6 +35,9 @@ const scratchImage = "scratch"
 // imageFiles is the whole contents of an image: by path in the image, the path of the file on this machine.
 type imageFiles map[string]string
 
+// linkToRelay stands in imageFiles for a symbolic link to the relay.
+const linkToRelay = ""
+
 // buildImage makes an image of the files on top of base, unless it already exists, and returns its name. base is scratch or an image's ID.
 func buildImage(ctx context.Context, c client.APIClient, base string, f imageFiles) (string, error) {
 	archive, err := f.tarBuildContext(base)
@@ -118,6 +121,13 @@ func (f imageFiles) tarBuildContext(base string) ([]byte, error) {
 		return nil, err
 	}
 	for _, there := range slices.Sorted(maps.Keys(f)) {
+		if f[there] == linkToRelay {
+			link := tar.Header{Name: "root" + there, Typeflag: tar.TypeSymlink, Linkname: relayPathInImage}
+			if err := w.WriteHeader(&link); err != nil {
+				return nil, err
+			}
+			continue
+		}
 		data, err := os.ReadFile(f[there])
 		if err != nil {
 			return nil, err

@@ -26,6 +26,7 @@ const (
 const (
 	nodePathInImage  = "/redislab-node"
 	relayPathInImage = "/redislab-relay"
+	cliPathInImage   = "/usr/local/bin/redis-cli" // the relay, which passes the node's port to the client
 )
 
 // findProgram returns the path of one of the lab's own programs for an engine with the processor arch. It looks next to this program and on

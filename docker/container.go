@@ -5,33 +5,50 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"time"
 
 	"github.com/testcontainers/testcontainers-go"
 
 	"redislab/lab"
 )
 
-// Container returns the container in which a node runs now, for Exec, Inspect, Logs and copying files. A container is removed when its node
-// ends, and the node's Restart makes a new one. It publishes no ports: the node has the address.
+// Container returns the container in which a node runs now, and fails if the node doesn't run. The lab follows the
+// container's Stop and Start. It publishes no ports: the node has the address.
 func (d *Deployment) Container(id string) (testcontainers.Container, error) {
 	n := d.Node(id)
 	if n == nil {
 		return nil, fmt.Errorf("%s has no node %q", d.Topology().Name, id)
 	}
-	p := d.backend.pod
-	p.mu.Lock()
-	running := p.nodes[id]
-	p.mu.Unlock()
-	if state := n.State(); running == nil || state == lab.StateKilled || state == lab.StateStopped {
-		return nil, fmt.Errorf("%s has no container, since it does not run", id)
+	known := d.backend.pod.nodes.get(id)
+	if state := n.State(); known.container == nil || state == lab.StateKilled || state == lab.StateStopped {
+		return nil, fmt.Errorf("%s does not run: start it with its Restart method", id)
 	}
-	return nodeContainer{running.container, n}, nil
+	return nodeContainer{known.container, n, known.spec.CatchUp}, nil
 }
 
 // nodeContainer is a container whose server writes its log to a file.
 type nodeContainer struct {
 	*testcontainers.DockerContainer
-	node *lab.Node
+	node    *lab.Node
+	catchUp func()
+}
+
+// Start returns when the node answers. If this container has been removed, the node gets a new one.
+func (c nodeContainer) Start(ctx context.Context) error {
+	if err := c.DockerContainer.Start(ctx); err != nil && !isContainerGone(err) {
+		return err
+	}
+	c.catchUp()
+	if c.node.PID() != 0 {
+		return nil
+	}
+	return c.node.Restart(ctx) // its error says why the server refuses to start
+}
+
+// Stop returns when the lab knows that the node has ended.
+func (c nodeContainer) Stop(ctx context.Context, timeout *time.Duration) error {
+	defer c.catchUp()
+	return c.DockerContainer.Stop(ctx, timeout)
 }
 
 // Logs returns the node's log, which covers all of its starts.

@@ -32,6 +32,7 @@
 //
 // Only an [Image] that you name is ever pulled. The lab's images contain only the programs, which are found next to this program or on
 // PATH, or built by the Go compiler. All containers stop when this process exits, even if it is killed.
+// Only docker pause can keep one alive. The lab follows what Docker's own commands do to a node's container.
 //
 // Containers mount the lab's folder if they can. Otherwise they get a volume, and the lab copies changes both ways: every 50 ms, before a
 // node starts, after it ends, and whenever you ask a lab or node for a path.
@@ -42,7 +43,7 @@
 // [NewNetwork], or set the variable to true.
 //
 // If a running node must see a file at once, call its Dir method after writing the file. [Deployment.Container] returns a node's container.
-// A killed process can leave containers that hadn't started yet. They have the label redislab-lab.owner, and the next lab removes them.
+// A killed process leaves stopped containers. They have the label redislab-lab.owner, and the next lab removes them.
 // [Image] honours TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX, and skips the image's entrypoint, which would change the owner of the lab's files.
 //
 // # The folder

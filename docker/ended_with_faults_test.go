@@ -13,21 +13,30 @@ import (
 	"redislab/docker"
 )
 
-// TestEndsWithFaults ends a process while its lab has faults. Its containers must go without the help of a later lab.
+// TestEndsWithFaults ends a process while its lab has faults. Its containers must stop by themselves.
+// A later lab removes them, even after docker pause.
 func TestEndsWithFaults(t *testing.T) {
 	if os.Getenv(victimEnvVar) != "" {
 		runLabWithFaults(t)
 		return
 	}
 	skipWithoutEngine(t)
-	for _, ending := range []string{"kill", "exit", "close"} {
+	for _, ending := range []string{"kill", "exit", "close", "freeze and kill", "freeze and close"} {
 		t.Run(ending, func(t *testing.T) {
 			t.Setenv("TMPDIR", t.TempDir())
 			pid := endLabWithFaults(t, ending)
-			eventually(t, testTimeout, func() string {
-				left := containersOf(t, pid)
-				return problemUnless(left == "", "the process has left:\n"+left)
-			})
+			if ending == "kill" || ending == "exit" {
+				eventually(t, testTimeout, func() string {
+					left := containersOf(t, pid)
+					return problemUnless(!strings.Contains(left, " Up "), "containers still run:\n"+left)
+				})
+			}
+			if !strings.HasSuffix(ending, "close") {
+				if err := must(docker.Node(t.Context()))(t).Close(); err != nil {
+					t.Fatal(err)
+				}
+			}
+			eventually(t, testTimeout, func() string { return containersOf(t, pid) })
 		})
 	}
 }
@@ -62,6 +71,12 @@ func endLabWithFaults(t *testing.T, ending string) int {
 	output := bufio.NewReader(out)
 	if line, _ := output.ReadString('\n'); line != victimEnvVar+"\n" {
 		t.Fatalf("the lab didn't start:\n%s%s", line, must(io.ReadAll(output))(t))
+	}
+	ending, freezes := strings.CutPrefix(ending, "freeze and ")
+	for line := range strings.Lines(containersOf(t, cmd.Process.Pid)) {
+		if freezes && strings.Contains(line, "redislab-node-2-") {
+			mustDocker(t, "pause", strings.Fields(line)[1])
+		}
 	}
 	if ending == "kill" {
 		_ = cmd.Process.Kill()

@@ -95,7 +95,8 @@ func killAfter(t *testing.T, while time.Duration) (lived time.Duration, pid int)
 // containersOf lists the containers that a process has made.
 func containersOf(t *testing.T, pid int) (list string) {
 	t.Helper()
-	all := mustDocker(t, "ps", "--all", "--filter", "label="+ownerLabel, "--format", `{{.Label "`+ownerLabel+`"}} {{.ID}} {{.Command}} {{.Status}}`)
+	const format = `{{.Label "` + ownerLabel + `"}} {{.ID}} {{.Names}} {{.Status}}`
+	all := mustDocker(t, "ps", "--all", "--filter", "label="+ownerLabel, "--format", format)
 	for line := range strings.Lines(all) {
 		if strings.HasPrefix(line, strconv.Itoa(pid)+"-") {
 			list += line

@@ -30,12 +30,15 @@ import (
 // each has a loopback address of its own, as with child processes. All share the relay's PID namespace, so that the kernel ends them with
 // the relay, which ends with this process.
 type pod struct {
+	id                 string // the end of the names of the nodes' containers
 	engine             *testcontainers.DockerClient
 	image, helperImage string
 	serverProgram      string       // the server in the image, as the relay's exec takes it
 	server             proc.Server  // which real server that is
 	userNetwork        *userNetwork // nil without WithNetwork
 	folder             sharedFolder
+	nodes              nodeTable
+	stopFollowing      func()
 
 	relayStartMu   sync.Mutex // held while the relay is started, by the first caller that needs it
 	relayContainer *testcontainers.DockerContainer
@@ -43,12 +46,12 @@ type pod struct {
 	relayClient    *relay.Way
 
 	mu           sync.Mutex
-	containerIDs []string         // the IDs of all containers
-	nodes        map[string]*node // the latest container of each node
+	containerIDs []string // the IDs of all containers
 }
 
 func newPod(engine *testcontainers.DockerClient, s settings) *pod {
-	p := &pod{engine: engine, nodes: map[string]*node{}}
+	p := &pod{id: randomID(), engine: engine, nodes: nodeTable{byID: map[string]node{}}}
+	p.stopFollowing = p.followEngine()
 	p.folder.alwaysCopy = s.copyFiles
 	if s.network != nil {
 		p.userNetwork = &userNetwork{name: s.network.Name, aliasPrefix: s.aliasPrefix, aliases: map[string]*testcontainers.DockerContainer{}}
@@ -60,6 +63,8 @@ func newPod(engine *testcontainers.DockerClient, s settings) *pod {
 const (
 	// NodeLabel is the label of a node's container that has the node's name: docker ps --filter label=redislab-lab.node=node-1
 	NodeLabel = imageName + ".node"
+	// podLabel has the pod's id in the container of a node.
+	podLabel = imageName + ".pod"
 	// helperLabel has the relay's command in all other containers.
 	helperLabel = imageName + ".helper"
 )
@@ -67,7 +72,7 @@ const (
 // sharedNamespaceMode returns the mode with which another container shares the relay's network or PID namespace.
 func (p *pod) sharedNamespaceMode() string { return "container:" + p.relayContainer.GetContainerID() }
 
-// runContainer makes a container with arguments for the relay program. It removes itself when it ends.
+// runContainer makes a container with arguments for the relay program. By default, it removes itself when it ends.
 func (p *pod) runContainer(ctx context.Context, image string, args []string, opts ...testcontainers.ContainerCustomizer) (*testcontainers.DockerContainer, error) {
 	all := append([]testcontainers.ContainerCustomizer{
 		testcontainers.WithLogger(log.NewNoopLogger()),
@@ -76,7 +81,14 @@ func (p *pod) runContainer(ctx context.Context, image string, args []string, opt
 		testcontainers.WithCmd(args...),
 		testcontainers.WithHostConfigModifier(func(h *container.HostConfig) { h.AutoRemove = true }),
 	}, opts...)
-	c, err := testcontainers.Run(ctx, image, all...)
+	// The engine finishes a container even if its request is cancelled. Only the reply says which one to remove.
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	patient, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	defer cancel()
+	defer context.AfterFunc(ctx, func() { time.AfterFunc(createGrace, cancel) })()
+	c, err := testcontainers.Run(patient, image, all...)
 	if c != nil {
 		p.mu.Lock()
 		p.containerIDs = append(p.containerIDs, c.GetContainerID())
@@ -85,19 +97,24 @@ func (p *pod) runContainer(ctx context.Context, image string, args []string, opt
 	return c, err
 }
 
+// createGrace is how long a cancelled start waits for a container that the engine is making.
+const createGrace = 10 * time.Second
+
 var unfitForNamePattern = regexp.MustCompile(`[^\w.-]+`)
 
-// named lets docker ps show what a container is for. The random end keeps labs apart, and a restarted node apart from
-// its former container, which the engine may still be removing.
-func named(purpose string) testcontainers.ContainerCustomizer {
-	purpose = unfitForNamePattern.ReplaceAllString(purpose, "-")
-	return testcontainers.WithName("redislab-" + purpose + "-" + strings.ToLower(rand.Text()[:8]))
+// containerName lets docker ps show what a container is for. The id keeps labs apart.
+func containerName(purpose, id string) string {
+	fit := unfitForNamePattern.ReplaceAllStringFunc(purpose, func(s string) string { return fmt.Sprintf("%x", s) })
+	return "redislab-" + fit + "-" + id
 }
+
+func randomID() string { return strings.ToLower(rand.Text()[:8]) }
 
 // runHelper is run for a container that is not a node.
 func (p *pod) runHelper(ctx context.Context, args []string, opts ...testcontainers.ContainerCustomizer) (*testcontainers.DockerContainer, error) {
 	label := testcontainers.WithLabels(map[string]string{helperLabel: args[0]})
-	return p.runContainer(ctx, p.helperImage, args, append(opts, label, named(args[0]))...)
+	name := testcontainers.WithName(containerName(args[0], randomID()))
+	return p.runContainer(ctx, p.helperImage, args, append(opts, label, name)...)
 }
 
 // runListeningHelper starts a helper that ends with the relay, and waits until it listens.
@@ -109,36 +126,6 @@ func (p *pod) runListeningHelper(ctx context.Context, args []string, opts ...tes
 		}),
 		testcontainers.WithWaitStrategyAndDeadline(startupTimeout,
 			wait.ForLog(relay.Listening).WithPollInterval(10*time.Millisecond).WithStartupTimeout(startupTimeout)))...)
-}
-
-// Start implements proc.Machine. It runs the node in a container, where the lab's folder has the same path as on this machine.
-func (p *pod) Start(ctx context.Context, spec lab.LaunchSpec) (proc.Program, error) {
-	if err := p.prepareDisk(ctx, spec); err != nil {
-		return nil, err
-	}
-	line := proc.CommandLine(p.serverProgram, spec)
-	args := append([]string{"exec", spec.LogFile, line[0], p.serverProgram}, line[1:]...)
-	c, err := p.runContainer(ctx, p.image, args, testcontainers.WithNoStart(), testcontainers.WithEnv(proc.Environment(spec)),
-		testcontainers.WithLabels(map[string]string{NodeLabel: spec.ID}), named(spec.ID),
-		testcontainers.WithConfigModifier(func(c *container.Config) {
-			c.WorkingDir, c.User = spec.Dir, p.folder.fileOwner()
-			c.Healthcheck = &container.HealthConfig{Test: []string{"NONE"}} // that of the user's image knows nothing of the lab's ports
-		}),
-		testcontainers.WithHostConfigModifier(func(h *container.HostConfig) {
-			h.NetworkMode, h.PidMode = container.NetworkMode(p.sharedNamespaceMode()), container.PidMode(p.sharedNamespaceMode())
-			p.folder.mount(h)
-		}))
-	if err != nil {
-		return nil, fmt.Errorf("making a container: %w", err)
-	}
-	n, err := startNode(ctx, p.engine, c, p.folder.sync)
-	if err != nil {
-		return nil, errors.Join(err, removeContainer(p.engine, c.GetContainerID()))
-	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.nodes[spec.ID] = n
-	return n, nil
 }
 
 // Way implements proc.Machine.
@@ -172,7 +159,9 @@ func (p *pod) Listen(addr string) (net.Listener, error) {
 
 // Close implements proc.Machine. It returns when all containers are gone, so that their network can be removed.
 func (p *pod) Close() error {
-	errs := []error{p.folder.close(), p.stopRelay()}
+	p.stopFollowing()
+	// The nodes go first: a frozen one would keep the relay from ending, and any would keep the folder's volume.
+	errs := []error{p.folder.close(), p.removeNodes(), p.stopRelay()}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, id := range slices.Backward(p.containerIDs) {

@@ -125,6 +125,13 @@ func (p *pod) pingRelay(ctx context.Context) {
 	}
 }
 
+// hasLostRelay reports whether the relay that the lab has started is gone, as after docker stop $(docker ps -q).
+func (p *pod) hasLostRelay(ctx context.Context) bool {
+	p.relayStartMu.Lock()
+	defer p.relayStartMu.Unlock()
+	return p.relayClient != nil && p.relayClient.Ping(ctx) != nil && ctx.Err() == nil
+}
+
 // stopRelay ends the relay, and with it all other containers.
 func (p *pod) stopRelay() error {
 	p.relayStartMu.Lock()

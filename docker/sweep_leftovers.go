@@ -12,8 +12,8 @@ import (
 // ownerLabel is the label that names the process to which a container belongs. See lab.Owner.
 const ownerLabel = imageName + ".owner"
 
-// removeOrphanedContainers removes containers whose process was killed before it could start them. Containers that were already running have ended with
-// their process.
+// removeOrphanedContainers removes the containers of processes that were killed. The engine lists the newest first, so
+// a frozen node goes before its relay, which waits for it.
 func removeOrphanedContainers(ctx context.Context, c client.APIClient) error {
 	all, err := c.ContainerList(ctx, client.ContainerListOptions{All: true, Filters: make(client.Filters).Add("label", ownerLabel)})
 	if err != nil {

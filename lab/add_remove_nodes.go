@@ -35,6 +35,7 @@ func (l *Lab) AddNode(ctx context.Context, s NodeSpec) (*Node, error) {
 	}
 	if err != nil {
 		l.unregisterNode(n)
+		_ = n.leaveEngine() // closing the lab tries again
 		return nil, err
 	}
 	l.orchestrator.Add(partNode{n})
@@ -72,7 +73,7 @@ func (l *Lab) RemoveNode(ctx context.Context, id string) error {
 		}
 	}
 	l.unregisterNode(n)
-	if err := n.shutDown(); err != nil { // somebody may have started it again meanwhile
+	if err := errors.Join(n.shutDown(), n.leaveEngine()); err != nil { // somebody may have started it again meanwhile
 		return err
 	}
 	if n.spec.Cluster {

@@ -95,8 +95,11 @@ func (n *Node) prepareAddress() (isNewPod bool, err error) {
 // startInstance starts the node from its file and the options, and returns the backend's error.
 // The caller locks n.process.
 func (n *Node) startInstance(ctx context.Context, options []string) error {
-	ctx, cancel := n.lab.life.UntilClosed(ctx)
-	defer cancel()
+	spec, generation := n.beginLaunch(options)
+	return n.finishLaunch(ctx, spec, generation)
+}
+
+func (n *Node) beginLaunch(options []string) (spec LaunchSpec, generation int) {
 	generation, fresh := n.process.BeginLaunch()
 	conf, settings := n.conf(), n.startSettings(options)
 	image := n.startImage
@@ -108,26 +111,36 @@ func (n *Node) startInstance(ctx context.Context, options []string) error {
 	n.logFiles.Add(cmp.Or(logfile.Resolve(n.lab.dir, n.dir, settings["dir"], settings["logfile"]), n.defaultLogFile()))
 	age, tried := n.initialAge, n.failoverTimes
 	n.initialAge, n.failoverTimes = 0, nil
-	inst, err := n.lab.backend.Launch(ctx, LaunchSpec{
+	return LaunchSpec{
 		ID: n.spec.ID, Addr: n.Addr(), Dir: n.dir, ConfigFile: n.ConfigFile(), LogFile: n.LogFile(), Options: append(options, conf.LabOptions(settings)...),
 		Role: n.spec.Role(), ByName: n.spec.ByName, Bus: n.lease.Place().Bus, Fresh: fresh, Age: age, Tried: tried, TLS: n.lab.clientTLS, Observe: n.publishObservation, Answer: n.nextCannedAnswer, Disk: n.diskFault, Resolve: n.resolve, Own: n.lab.commandHandlers.find,
-		Image: image,
-	})
+		Image: image, CatchUp: n.catchUp,
+	}, generation
+}
+
+func (n *Node) finishLaunch(ctx context.Context, spec LaunchSpec, generation int) error {
+	ctx, cancel := n.lab.life.UntilClosed(ctx)
+	defer cancel()
+	inst, err := n.lab.backend.Launch(ctx, spec)
 	if err != nil {
 		return err
 	}
 	n.process.Launched(inst)
 	n.resetClients()
 	n.lab.publishEvent(n.spec.ID, EventStarted, say.Textf("%s started on %s", "%s 已启动：%s", n.spec.ID, n.Addr()), map[string]string{"addr": n.Addr()})
-	n.lab.life.Go(func() { n.awaitExit(inst, generation) })
+	n.lab.life.Go(func() {
+		<-inst.Done()
+		n.noteExit(inst, generation)
+		if _, ok := n.lab.backend.(backend.Engine); ok { // the node may be running again already
+			n.catchUp()
+		}
+	})
 	return nil
 }
 
-// awaitExit waits until the node ends. If the lab has not ended it, the cause is SHUTDOWN, a crash or somebody's kill, and awaitExit
-// records that.
-func (n *Node) awaitExit(inst Instance, generation int) {
-	<-inst.Done()
-	if !n.process.Exited(generation, inst.Err()) {
+// noteExit records an instance's end, unless the lab has caused it. The cause is SHUTDOWN, a crash or somebody's kill.
+func (n *Node) noteExit(inst Instance, generation int) {
+	if n.noteOutsideEnd(generation) || !n.process.Exited(generation, inst.Err()) {
 		return
 	}
 	n.resetClients()
@@ -149,7 +162,7 @@ func (n *Node) requireInstance(verb string) (Instance, error) {
 
 // Kill ends the node at once, as SIGKILL does: nothing is flushed.
 func (n *Node) Kill() error {
-	n.process.Lock()
+	n.lockProcess()
 	defer n.process.Unlock()
 	asked := n.lab.Clock().Now() // from now on the node is gone, though a container engine may take seconds to say so
 	if err := n.terminate("kill", StateKilled, func(i Instance) error { return i.Kill() }); err != nil {
@@ -161,7 +174,7 @@ func (n *Node) Kill() error {
 
 // Stop ends the node cleanly, as SIGTERM does: the node saves its data if save points are set.
 func (n *Node) Stop(ctx context.Context) error {
-	n.process.Lock()
+	n.lockProcess()
 	defer n.process.Unlock()
 	return n.lab.failIfIgnoredFrom("Stop", n.stopLocked(ctx))
 }
@@ -199,7 +212,7 @@ func (n *Node) terminate(verb string, state NodeState, end func(Instance) error)
 // Restart starts the node again with the same disk, and at the same address unless it has the setting ips=changing. If the node still
 // runs, Restart stops it first. With orchestrator=kubernetes, a start after a stop replaces the pod, and so its IP and an emptydir.
 func (n *Node) Restart(ctx context.Context) error {
-	n.process.Lock() // held for the stop and the launch, so that two concurrent restarts don't start it twice
+	n.lockProcess() // held for the stop and the launch, so that two concurrent restarts don't start it twice
 	defer n.process.Unlock()
 	err := n.stopIfRunningLocked(ctx)
 	if err == nil {
@@ -217,7 +230,7 @@ func (n *Node) stopIfRunningLocked(ctx context.Context) error {
 
 // Pause freezes the node, as SIGSTOP does: its sockets stay open, but nothing answers.
 func (n *Node) Pause() error {
-	n.process.Lock()
+	n.lockProcess()
 	defer n.process.Unlock()
 	if n.State() == StatePaused {
 		return nil
@@ -227,7 +240,7 @@ func (n *Node) Pause() error {
 
 // Resume continues a paused node.
 func (n *Node) Resume() error {
-	n.process.Lock()
+	n.lockProcess()
 	defer n.process.Unlock()
 	return n.resumeLocked()
 }
@@ -250,9 +263,13 @@ func (n *Node) setPaused(verb string, state NodeState, event string, do func(Ins
 	if err := do(inst); err != nil {
 		return say.Errorf("node %s: %s: %w", "%s：%s：%w", n.spec.ID, verb, err)
 	}
+	n.notePaused(verb, state, event)
+	return nil
+}
+
+func (n *Node) notePaused(verb string, state NodeState, event string) {
 	n.process.SetPaused(state == StatePaused)
 	n.lab.publishEvent(n.spec.ID, event, say.Textf("%s %s", "%s %s", n.spec.ID, say.Text{En: verb + "d", Zh: state.In(say.Zh)}), nil)
-	return nil
 }
 
 // saveTimeout is how long a node may take to save its data when a lab with a reused folder closes.

@@ -98,7 +98,7 @@ func (n *Node) fillMemory(ctx context.Context) error {
 func (n *Node) Wipe() error { return n.lab.failIfIgnored(n.wipe()) }
 
 func (n *Node) wipe() error {
-	n.process.Lock()
+	n.lockProcess()
 	defer n.process.Unlock()
 	if err := n.requireDataNode(); err != nil {
 		return err

@@ -67,7 +67,7 @@ func (n *Node) PowerOff() error { return n.lab.failIfIgnored(n.powerOff(false)) 
 func (n *Node) PowerOffTorn() error { return n.lab.failIfIgnored(n.powerOff(true)) }
 
 func (n *Node) powerOff(torn bool) error {
-	n.process.Lock()
+	n.lockProcess()
 	defer n.process.Unlock()
 	if n.IsPoweredOff() {
 		return say.Errorf("%s is off already: power-on starts it", "%s 已经关机：可用 power-on 启动", n.ID())
@@ -155,7 +155,7 @@ func (n *Node) restorePower(wasOff bool) {
 // PowerOn boots the node's machine, which starts the node unless it runs. If the node refuses to start, as with a damaged file, that is an
 // [EventExited] and not an error.
 func (n *Node) PowerOn(ctx context.Context) error {
-	n.process.Lock()
+	n.lockProcess()
 	defer n.process.Unlock()
 	if n.PID() != 0 {
 		return nil
@@ -173,7 +173,7 @@ func (n *Node) PowerOn(ctx context.Context) error {
 // CheckAOF runs redis-check-aof on the append-only files of a node that doesn't run, and returns what it prints. With fix, it cuts the
 // last file off where the damage begins.
 func (n *Node) CheckAOF(fix bool) (output string, err error) {
-	n.process.Lock()
+	n.lockProcess()
 	defer n.process.Unlock()
 	manifest := filepath.Join(n.Dir(), filepath.Base(n.directiveValue("appenddirname", "appendonlydir")),
 		filepath.Base(n.directiveValue("appendfilename", "appendonly.aof"))+".manifest")

@@ -144,7 +144,7 @@ var bannerPattern = regexp.MustCompile(`(?m)^.* [*#] (oO0OoO0OoO0Oo |\w+ version
 
 func (h programHost) StartServer(ctx context.Context, id string, options []string, stdout, stderr io.Writer) (int, error) {
 	n := h.lab.Node(id)
-	n.process.Lock()
+	n.lockProcess()
 	defer n.process.Unlock()
 	if status, err := h.checkPort(ctx, n, options, stderr); status != 0 {
 		return status, err

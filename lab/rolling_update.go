@@ -70,7 +70,7 @@ func (l *Lab) IsRollingOut() bool { return l.orchestrator.Rollout().IsUnderWay()
 
 // StopWithin stops the node for a rolling update, and kills it when grace ends.
 func (n partNode) StopWithin(ctx, grace context.Context) (life int, canStart bool) {
-	n.process.Lock()
+	n.lockProcess()
 	defer n.process.Unlock()
 	if n.stopLocked(grace) != nil && ctx.Err() == nil && n.terminate("kill", StateStopped, Instance.Kill) == nil {
 		n.publishExitEvent(n.lab.Clock().Now(), EventStopped)

@@ -93,6 +93,11 @@ type LaunchSpec struct {
 	Options []string
 	// Image is what the node continues from, whatever its files say. It is nil unless the backend is an [Imager].
 	Image *Image
+
+	// CatchUp is for an [Engine]. It returns when the lab has followed what others have done to the node.
+	CatchUp func()
+	// Adopts tells an [Engine] to take over the server that somebody else has started, instead of starting one.
+	Adopts bool
 }
 
 // Instance is a running node.

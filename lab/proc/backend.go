@@ -96,7 +96,7 @@ func RedisOn(m Machine, name string, s Server) *Backend {
 func On(m Machine, name string, real bool) *Backend {
 	b := &Backend{
 		name: name, isRealRedis: real, machine: m, fabric: netfault.New(clock.Wall{}, uint64(os.Getpid())), canFault: true, innerAddrByPublic: map[string]string{},
-		tailers: tailerGroup{wake: make(chan struct{}, 1)},
+		tailers: tailerGroup{wake: make(chan struct{}, 1), latest: map[string]*fileTailer{}},
 	}
 	b.fabric.SetWay(m.Way())
 	return b
@@ -236,6 +236,9 @@ func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance
 		file, parse = spec.LogFile, func(line string) (lab.Observation, bool) { return log.Parse(line, time.Now()) }
 	}
 	from := fileSize(file)
+	if spec.Adopts { // the program has already begun to write
+		from = min(from, b.tailers.lastOffset(file))
+	}
 	b.fabric.PowerOn(spec.ID)
 	program, err := b.machine.Start(ctx, spec)
 	if err != nil {
@@ -287,10 +290,12 @@ func (b *Backend) openProxies(ctx context.Context, p *process, spec lab.LaunchSp
 
 const acceptPollInterval = 3 * time.Millisecond
 
-// awaitAccept waits until the node answers and has loaded its data.
+// awaitAccept waits until the node answers and has loaded its data, or until somebody has frozen it.
 func (b *Backend) awaitAccept(ctx context.Context, p *process, addr string, secured *tls.Config) error {
 	t := time.NewTimer(0)
 	defer t.Stop()
+	slow := time.NewTicker(time.Second)
+	defer slow.Stop()
 	for {
 		if b.ping(ctx, addr, secured) {
 			return nil
@@ -301,6 +306,10 @@ func (b *Backend) awaitAccept(ctx context.Context, p *process, addr string, secu
 			return say.Errorf("the node's program ended at once: %w", "节点的程序一启动就退出了：%w", cmp.Or(p.Program.Err(), say.Errorf("exit status 0", "退出状态 0")))
 		case <-ctx.Done():
 			return say.Errorf("the node's program does not answer on %s: %w", "节点的程序在 %s 上没有响应：%w", addr, ctx.Err())
+		case <-slow.C:
+			if f, ok := p.Program.(freezable); ok && f.IsFrozen(ctx) {
+				return nil
+			}
 		case <-t.C:
 		}
 	}

@@ -28,6 +28,11 @@ type Program interface {
 	Err() error // after Ended: nil for exit status 0
 }
 
+// freezable is a Program that others can freeze, even while it starts.
+type freezable interface {
+	IsFrozen(ctx context.Context) bool
+}
+
 // sentinelProgramName returns the name under which a server runs as a sentinel without being told to: redis-sentinel is a link to redis-server.
 // Valkey knows both names.
 func sentinelProgramName(program string) string {

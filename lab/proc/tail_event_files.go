@@ -24,6 +24,7 @@ type tailerGroup struct {
 
 	mu      sync.Mutex
 	tailers []*fileTailer
+	latest  map[string]*fileTailer // by path, also after its end
 }
 
 // fileTailer reads one file until its program has ended.
@@ -33,6 +34,8 @@ type fileTailer struct {
 	programEnded <-chan struct{}
 	parse        func(line string) (lab.Observation, bool)
 	onEvent      func(lab.Observation)
+	offset       int64         // of the next read
+	finished     chan struct{} // closed after the last read
 }
 
 // pendingEvent is an event that has been read but not passed on yet.
@@ -51,12 +54,25 @@ func (f *tailerGroup) add(path string, from int64, one fileTailer) {
 		file.Close()
 		return
 	}
-	one.file = file
+	one.file, one.offset, one.finished = file, from, make(chan struct{})
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	f.latest[path] = &one
 	if f.tailers = append(f.tailers, &one); len(f.tailers) == 1 {
 		f.goroutines.Go(f.run)
 	}
+}
+
+// lastOffset returns how much of a file has been reported. The program that wrote it must have ended.
+func (f *tailerGroup) lastOffset(path string) int64 {
+	f.mu.Lock()
+	one := f.latest[path]
+	f.mu.Unlock()
+	if one == nil {
+		return 0
+	}
+	<-one.finished
+	return one.offset - int64(len(one.partialLine))
 }
 
 // run reads until all programs have ended.
@@ -109,6 +125,7 @@ func (f *tailerGroup) readNewEvents() (news []pendingEvent, more bool) {
 	defer f.mu.Unlock()
 	for _, one := range gone {
 		one.file.Close()
+		close(one.finished)
 		f.tailers = slices.DeleteFunc(f.tailers, func(o *fileTailer) bool { return o == one })
 	}
 	return news, len(f.tailers) > 0
@@ -116,6 +133,7 @@ func (f *tailerGroup) readNewEvents() (news []pendingEvent, more bool) {
 
 func (one *fileTailer) readNewEvents() (news []pendingEvent) {
 	text, _ := io.ReadAll(one.file)
+	one.offset += int64(len(text))
 	for text = append(one.partialLine, text...); ; {
 		line, rest, whole := bytes.Cut(text, []byte("\n"))
 		if !whole {

@@ -9,16 +9,20 @@
 //	redislab-relay touch /tmp/lab/probe                           # shows the lab that containers can write into its folder
 //	redislab-relay mirror 127.0.0.1:8 /tmp/lab                    # lets the lab copy files to and from a volume
 //
+// Under the name redis-cli, it runs the image's client with the port of its container's node.
+//
 // It is small and needs no other file, so that an image can be made of it and the server alone.
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"net"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"syscall"
 
@@ -27,7 +31,11 @@ import (
 )
 
 func main() {
-	if err := run(os.Args[1:]); err != nil {
+	command := run
+	if filepath.Base(os.Args[0]) == "redis-cli" {
+		command = execCLI
+	}
+	if err := command(os.Args[1:]); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
@@ -62,6 +70,9 @@ func listenAndServe(addr string, serve func(net.Listener) error) error {
 
 // serveTunnel serves until the relay is released or standard input ends.
 func serveTunnel(l net.Listener) error {
+	if logs, err := net.ListenUnix("unix", &net.UnixAddr{Name: logSocket}); err == nil { // the lab works without
+		go showLogs(logs)
+	}
 	ended := make(chan error, 2)
 	standard := struct {
 		io.ReadCloser
@@ -79,11 +90,22 @@ func execProgram(log, name, programs string, args []string) error {
 	if err != nil {
 		return err
 	}
+	_ = handOverLog(logSocket, log, os.Stdout) // only docker logs depends on it
 	for _, fd := range []int{1, 2} {
 		if err := syscall.Dup3(int(file.Fd()), fd, 0); err != nil {
 			return fmt.Errorf("writing to %s: %w", log, err)
 		}
 	}
+	return execFirst(name, programs, args)
+}
+
+// execCLI puts the node's port first, so that the user's own -p wins.
+func execCLI(args []string) error {
+	args = append([]string{"-p", cmp.Or(os.Getenv(relay.PortVariable), "6379")}, args...)
+	return execFirst("redis-cli", relay.RealCLIPath+",/redislab-node", args)
+}
+
+func execFirst(name, programs string, args []string) error {
 	for program := range strings.SplitSeq(programs, ",") {
 		if path, err := exec.LookPath(program); err == nil {
 			if name == programs {

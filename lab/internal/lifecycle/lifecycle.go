@@ -99,17 +99,26 @@ func (p *Process) SetEnded(state view.NodeState, byLab bool) {
 	p.update(func(s *Status) { s.State, s.EndedByLab = state, byLab })
 }
 
-// Exited records that the instance of a generation has ended with err. It reports whether the exit was unexpected.
+// Exited records that the instance of a generation has ended with err. It reports whether that is news.
 func (p *Process) Exited(generation int, err error) bool {
+	if err != nil {
+		return p.noteEnd(generation, view.StateKilled, false)
+	}
+	return p.noteEnd(generation, view.StateStopped, false)
+}
+
+// EndedFromOutside is like Exited, for an end that counts as the lab's own.
+func (p *Process) EndedFromOutside(generation int, state view.NodeState) bool {
+	return p.noteEnd(generation, state, true)
+}
+
+func (p *Process) noteEnd(generation int, state view.NodeState, byLab bool) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.status.Generation != generation || p.status.EndedByLab {
+	if p.status.Generation != generation || p.status.EndedByLab || !p.status.IsRunning() {
 		return false
 	}
-	p.status.State = view.StateStopped
-	if err != nil {
-		p.status.State = view.StateKilled
-	}
+	p.status.State, p.status.EndedByLab = state, byLab
 	return true
 }
 
