@@ -40,8 +40,8 @@ func InImage(ctx context.Context, name string) (*Backend, error) {
 // Redis returns a backend of a real server. It takes the program that [proc.FindServer] finds, with the libraries that it loads.
 func Redis(ctx context.Context) (*Backend, error) { return openBackend(ctx, settings{realRedis: true}) }
 
-// Open returns a backend as [Image], [RealRedis], [WithNetwork] and [UseDockerContext] describe it. Options that
-// describe a topology or a lab have no effect on a backend.
+// Open returns a backend as [Image], [RealRedis], [WithNetwork], [WithPullProgress] and [UseDockerContext] describe it.
+// Options that describe a topology or a lab have no effect on a backend.
 func Open(ctx context.Context, opts ...Option) (*Backend, error) {
 	var s settings
 	for _, o := range opts {
@@ -102,7 +102,7 @@ func (b *Backend) makeImages(ctx context.Context, s settings) error {
 	}
 	f := imageFiles{relayPathInImage: relay}
 	if s.image != "" {
-		return p.useImage(ctx, s.image, f)
+		return p.useImage(ctx, s.image, f, s.reportPull)
 	}
 	samePlatform := runtime.GOOS == "linux" && version.Arch == runtime.GOARCH // programs of this machine run in containers
 	if err := p.addServerProgram(ctx, f, s.realRedis, samePlatform, version.Arch); err != nil {
@@ -152,8 +152,8 @@ func (p *pod) addServerProgram(ctx context.Context, f imageFiles, real, samePlat
 }
 
 // useImage has the nodes run in the user's image, to which it adds the relay. Helpers get an image without the user's ports and volumes.
-func (p *pod) useImage(ctx context.Context, name string, relay imageFiles) error {
-	base, err := findImage(ctx, p.engine, name)
+func (p *pod) useImage(ctx context.Context, name string, relay imageFiles, reportPull func(PullProgress)) error {
+	base, err := findImage(ctx, p.engine, name, reportPull)
 	if err != nil {
 		return err
 	}

@@ -65,14 +65,19 @@ func buildImage(ctx context.Context, c client.APIClient, base string, f imageFil
 }
 
 // findImage returns an image that the user has named. If the engine has none of that name, findImage pulls it, from the user's mirror if
-// there is one.
-func findImage(ctx context.Context, c client.APIClient, name string) (client.ImageInspectResult, error) {
+// there is one. report may be nil.
+func findImage(
+	ctx context.Context, c client.APIClient, name string, report func(PullProgress),
+) (client.ImageInspectResult, error) {
 	source := mirroredImageName(name, engine.UserSettings().Properties)
 	for _, local := range []string{name, source} {
 		if found, err := c.ImageInspect(ctx, local); !errdefs.IsNotFound(err) {
 			return found, err
 		}
 	}
+	progress := pullTracker{image: source, layers: map[string]pulledLayer{}, report: report}
+	progress.publish(false)
+	defer progress.publish(true)
 	var options client.ImagePullOptions
 	if _, login, err := testcontainers.DockerImageAuth(ctx, source); err == nil { // most images need no login
 		options.RegistryAuth, _ = authconfig.Encode(login)
@@ -80,7 +85,7 @@ func findImage(ctx context.Context, c client.APIClient, name string) (client.Ima
 	pull, err := c.ImagePull(ctx, source, options)
 	if err == nil {
 		defer pull.Close()
-		err = firstBuildError(pull)
+		err = readMessages(pull, progress.add)
 	}
 	if err != nil {
 		return client.ImageInspectResult{}, fmt.Errorf("the engine has no image %s, and cannot pull %s: %w", name, source, err)
@@ -88,13 +93,21 @@ func findImage(ctx context.Context, c client.APIClient, name string) (client.Ima
 	return c.ImageInspect(ctx, source)
 }
 
-// firstBuildError reads the engine's messages about a build or a pull, and returns the first error among them.
-func firstBuildError(r io.Reader) error {
+// engineMessage is a line of the engine's answer to a build or a pull.
+type engineMessage struct {
+	ID, Status     string
+	ProgressDetail struct{ Current, Total int64 }
+	ErrorDetail    struct{ Message string }
+	Error          string // deprecated, but all that some engines send
+}
+
+// firstBuildError reads the engine's messages about a build, and returns the first error among them.
+func firstBuildError(r io.Reader) error { return readMessages(r, func(engineMessage) {}) }
+
+// readMessages passes the engine's messages to handle, up to the first error.
+func readMessages(r io.Reader, handle func(engineMessage)) error {
 	for d := json.NewDecoder(r); ; {
-		var line struct {
-			ErrorDetail struct{ Message string }
-			Error       string // deprecated, but all that some engines send
-		}
+		var line engineMessage
 		if err := d.Decode(&line); errors.Is(err, io.EOF) {
 			return nil
 		} else if err != nil {
@@ -103,6 +116,7 @@ func firstBuildError(r io.Reader) error {
 		if text := cmp.Or(line.ErrorDetail.Message, line.Error); text != "" {
 			return errors.New(text)
 		}
+		handle(line)
 	}
 }
 

@@ -25,6 +25,7 @@ type settings struct {
 	copyFiles                    bool // even if containers could mount the lab's folder
 	usesContext                  bool
 	logWriter                    io.Writer
+	reportPull                   func(PullProgress)
 	labOpts                      []lab.Option
 	err                          error // of an option that cannot be obeyed
 }
