@@ -1,0 +1,57 @@
+package kit
+
+import (
+	"context"
+	"regexp"
+	"slices"
+
+	"redislab/lab"
+)
+
+// containerBackend is a backend whose nodes obey Docker's commands.
+type containerBackend interface {
+	DockerCommand(ctx context.Context, labVerb, id string) string
+}
+
+// beyondDockerPattern matches a program line that does more than start or stop servers in the usual way.
+var beyondDockerPattern = regexp.MustCompile(`(?i) --|&&|[|>]|shutdown +\w`)
+
+// ControlsContainers reports whether the line kills, stops, starts, pauses or resumes nodes that run in containers.
+func (c Cmd) ControlsContainers(l *lab.Lab) bool {
+	if _, ok := l.Backend().(containerBackend); !ok || c.Node != LabNode {
+		return false
+	}
+	spec, _ := lab.LookupCommand(l.Shell().Equivalent(c.Line))
+	return slices.Contains([]string{"kill", "stop", "restart", "pause", "resume"}, spec.Name)
+}
+
+// DockerCommands returns the Docker commands that would now have the effect of the line, at most one for each node.
+// Most lines have none. It asks the engine, so it may block.
+func (c Cmd) DockerCommands(ctx context.Context, l *lab.Lab) (commands []string) {
+	backend, ok := l.Backend().(containerBackend)
+	if !ok || !c.ControlsContainers(l) || beyondDockerPattern.MatchString(c.Line) {
+		return nil
+	}
+	spec, names := lab.LookupCommand(l.Shell().Equivalent(c.Line))
+	for _, name := range names {
+		nodes, _ := l.FindNodes(ctx, name) // the line itself reports a wrong name
+		for _, n := range nodes {
+			if spec.Name == "restart" && !c.startsLikeDocker(n) {
+				continue
+			}
+			command := backend.DockerCommand(ctx, spec.Name, n.ID())
+			if command != "" {
+				commands = append(commands, command)
+			}
+		}
+	}
+	return commands
+}
+
+// startsLikeDocker reports whether a line that starts the node does no more and no less than Docker would.
+func (c Cmd) startsLikeDocker(n *lab.Node) bool {
+	mayGetNewAddress := n.Spec().Uses("ips") || n.Spec().Uses("orchestrator")
+	isRunning := n.State() == lab.StateUp || n.State() == lab.StatePaused
+	findsPortInUse := isRunning && lab.IsProgramLine(c.Line)
+	return !mayGetNewAddress && !findsPortInUse
+}
