@@ -184,6 +184,8 @@ func (m *Model) handle(msg tea.Msg) tea.Cmd {
 	case testSavedMsg:
 		m.showSavedTest(msg)
 		return nil
+	case dockerOffer:
+		m.step.state().offer.docker = msg
 	case viewMsg:
 		return m.handleView(msg)
 	case beatTickMsg, keyMarker:

@@ -70,7 +70,7 @@ func (m *stepModel) openLines(s transcript.Style) []string {
 		text := format(i18n.CheckCannotPass, m.expand(m.trouble.Lost))
 		return transcript.Message{Tone: transcript.Warning, Text: text}.Lines(s)
 	}
-	return slices.Concat(m.openCheckLines(s), m.taskLines(s))
+	return slices.Concat(m.openCheckLines(s), m.taskLines(s), m.dockerLines(s))
 }
 
 // taskLines returns what to type, unless the prompt shows it.
@@ -88,9 +88,14 @@ func (m *stepModel) taskLines(s transcript.Style) []string {
 	if m.state().offer.looksAround {
 		label = i18n.TryLabel
 	}
+	return transcript.Offer{Label: label, Commands: m.listedLines()}.Lines(s)
+}
+
+// listedLines returns the first of the visible lines.
+func (m *stepModel) listedLines() []kit.Cmd {
 	const maxListed = 3 // so that the replies stay on the screen
 	open := m.visibleLines()
-	return transcript.Offer{Label: label, Commands: open[:min(len(open), maxListed)]}.Lines(s)
+	return open[:min(len(open), maxListed)]
 }
 
 // maxObservedLines is how many lines to show of what a check saw, which may be a long value.

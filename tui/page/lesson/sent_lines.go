@@ -134,9 +134,10 @@ func (m *stepModel) reopenDoubtfulLines() {
 }
 
 // reopenUndoneLines offers a kill again if its node is back, and likewise a start. The checks might wait minutes for a
-// failover that can't come. Only a step with needs can take its lines twice.
+// failover that can't come. Only a step with needs, or with nothing but a kill, can take its lines twice.
 func (m *stepModel) reopenUndoneLines() {
-	if len(m.current().Needs) == 0 || m.unmet() != nil {
+	canRepeat := len(m.current().Needs) > 0 || m.onlyEndsContainers()
+	if !canRepeat || m.unmet() != nil {
 		return
 	}
 	offer := &m.state().offer

@@ -16,6 +16,7 @@ import (
 type stepOffer struct {
 	lines  stepLines
 	repair repairOffer
+	docker dockerOffer
 	tried  []kit.Cmd // the optional lines that were sent
 
 	lastRepaired kit.Text // the reason of the repair before

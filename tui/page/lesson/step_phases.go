@@ -260,10 +260,11 @@ func (m *stepModel) requestView(poll bool) tea.Cmd {
 		return nil
 	}
 	now := m.currentPosition()
-	return m.run.query(func(ctx context.Context, s Session) tea.Msg {
+	view := m.run.query(func(ctx context.Context, s Session) tea.Msg {
 		v := s.View(ctx)
 		return viewMsg{v, v.Reflected(s.Events()), poll, s.Trouble(), now}
 	})
+	return tea.Batch(view, m.requestDockerOffer())
 }
 
 func (m *stepModel) handleProgress(p kit.Progress) {
