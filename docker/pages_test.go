@@ -134,7 +134,8 @@ func runImageExample(t *testing.T, block string) {
 	cmd := exec.CommandContext(t.Context(), testset.Peer(t, "script"), "-qec", command, os.DevNull)
 	cmd.Dir, cmd.Env = "..", append(os.Environ(), "NO_COLOR=1", "LC_ALL=C.UTF-8")
 	out, err := cmd.CombinedOutput()
-	step := strings.Split(block, "…\n")[1] // the heading varies
+	step := strings.Split(block, "…\n")[1]                                           // the heading varies
+	step = regexp.MustCompile(`(redislab-node-\d-)\w+`).ReplaceAllString(step, "$1") // and so does the lab's ID
 	for line := range strings.Lines(step) {
 		if err != nil || !strings.Contains(string(out), strings.TrimSpace(line)) {
 			t.Fatalf("%s: %v; want %q in:\n%s", command, err, line, out)

@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 
 	"github.com/testcontainers/testcontainers-go/log"
 
@@ -19,6 +20,7 @@ import (
 	"redislab/lab/proc"
 	"redislab/lab/say"
 	"redislab/node/version"
+	"redislab/tui/headless"
 )
 
 // backend is a way to run nodes, with its name for --backend.
@@ -42,9 +44,20 @@ func backends() []backend {
 // inContainers reports whether the chosen backend makes containers, which would outlive the program.
 func (s settings) inContainers() bool { return strings.HasPrefix(s.backend, "docker") }
 
-// showBackendProgress says, while it takes long, that the backend is being prepared.
-func (s settings) showBackendProgress(w io.Writer) (stop func()) {
-	return s.showProgress(w, say.Textf("preparing the backend %s", "正在准备后端 %s", s.backend))
+// showBackendProgress says, while it takes long, that the backend is being prepared, or how far a pull has got.
+// Call it before s is copied to open the backend.
+func (s *settings) showBackendProgress(w io.Writer) (stop func()) {
+	lang, _ := s.language() // the command reports a wrong language
+	preparing := say.Sprintf(lang, "preparing the backend %s", "正在准备后端 %s", s.backend)
+	var latest atomic.Pointer[docker.PullProgress]
+	s.reportPull = func(p docker.PullProgress) { latest.Store(&p) }
+	return headless.StartProgress(w, func() string {
+		pull := latest.Load()
+		if pull == nil || pull.HasEnded {
+			return preparing
+		}
+		return pull.Text().In(lang)
+	})
 }
 
 func backendNames() string {
@@ -123,7 +136,7 @@ func openDockerNode(s settings) (lab.Backend, error) { return openDockerBackend(
 // openDockerRedis runs the image named by --server, or else makes one of the program that package proc finds.
 func openDockerRedis(s settings) (lab.Backend, error) {
 	if s.server != "" {
-		return openDockerBackend(s, docker.Image(s.server))
+		return openDockerBackend(s, docker.Image(s.server), docker.WithPullProgress(s.reportPull))
 	}
 	return openDockerBackend(s, docker.RealRedis())
 }

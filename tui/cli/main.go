@@ -15,6 +15,7 @@ import (
 	"github.com/redis/go-redis/v9/logging"
 	"github.com/spf13/cobra"
 
+	"redislab/docker"
 	"redislab/exercises/kit"
 	"redislab/exercises/walkthrough"
 	"redislab/lab/output"
@@ -110,6 +111,8 @@ type settings struct {
 	customLessons                        []kit.Chapter     // the chapters in those folders; nil means that they are read when needed
 	writeQueue                           *state.WriteQueue // writes the progress; nil for a new one
 	ctx                                  context.Context   // ends the opening of a backend, which may build images; nil for never
+
+	reportPull func(docker.PullProgress) // nil if nobody shows the progress
 }
 
 // Command returns the program as its command line sees it.

@@ -74,7 +74,7 @@ func openTUI(ctx context.Context, s settings) (err error) {
 	stop := s.showBackendProgress(os.Stderr)
 	cfg, reg, err := newAppConfig(s)
 	if stop(); err != nil {
-		return err
+		return headless.StartError(ctx, err)
 	}
 	if !isTerminal() {
 		return errors.New("this is not a terminal: without one, use redislab list, redislab run or redislab up (see redislab --help)")
@@ -279,6 +279,9 @@ func (s *settings) chapters() ([]kit.Chapter, error) {
 
 // warnAboutServer prints the warning about a backend's real server, if there is one.
 func (s settings) warnAboutServer(w io.Writer, caps lab.Capabilities) {
+	if s.ctx != nil && s.ctx.Err() != nil { // ctrl-c also ends a server that is being asked for its version
+		return
+	}
 	if lang, _ := s.language(); caps.Warning().En != "" { // the caller has reported a bad language
 		fmt.Fprintln(w, say.Sprintf(lang, "redislab: warning: %s", "redislab: 警告：%s", caps.Warning()))
 	}

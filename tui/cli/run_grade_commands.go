@@ -242,7 +242,7 @@ func (f *runFlags) run(cmd *cobra.Command, o headless.Options, report func(headl
 	stop := f.showBackendProgress(cmd.ErrOrStderr())
 	caps, err := probeCapabilities(f.chosenBackend, f.settings) // once, so that a missing program is one error and not one per lesson
 	if stop(); err != nil {
-		return err
+		return headless.StartError(f.ctx, err)
 	}
 	o.ServerVersion = caps.Server
 	f.warnAboutServer(cmd.ErrOrStderr(), caps)

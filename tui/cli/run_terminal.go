@@ -5,17 +5,22 @@ import (
 	"io"
 	"os"
 
+	"github.com/charmbracelet/lipgloss"
 	"github.com/charmbracelet/x/term"
 
 	"redislab/docker"
 	"redislab/lab"
 	"redislab/lab/say"
 	"redislab/tui/headless"
+	"redislab/tui/widget"
 )
+
+// usualWidth is for output whose width is unknown.
+const usualWidth = 80
 
 // liveTerminal returns the terminal on which run shows each step, or nil if out is not one.
 func liveTerminal(out io.Writer, asciiOnly bool) *headless.Terminal {
-	const minWidth, usualWidth = 20, 80
+	const minWidth = 20
 	file, ok := out.(*os.File)
 	if !ok || !isTerminalFile(file) {
 		return nil
@@ -38,8 +43,21 @@ func describeContainers(ctx context.Context, b lab.Backend) []headless.Detail {
 	if !ok {
 		return nil
 	}
-	d := inDocker.Describe(ctx)
-	image, server := d.Image, b.Capabilities().Server
+	return containerDetails(inDocker.Describe(ctx), b.Capabilities().Server)
+}
+
+// printContainers prints the heading of run in plain text, or nothing for a backend without containers.
+func printContainers(ctx context.Context, w io.Writer, b lab.Backend, lang say.Lang) {
+	plainTerminal(w).PrintDetails(describeContainers(ctx, b), lang)
+}
+
+func plainTerminal(w io.Writer) *headless.Terminal {
+	theme := widget.NewTheme(lipgloss.NewRenderer(io.Discard), true, true)
+	return &headless.Terminal{Out: w, Theme: theme, Width: func() int { return usualWidth }}
+}
+
+func containerDetails(d docker.Description, server string) []headless.Detail {
+	image := d.Image
 	if server != "" {
 		image += " (" + server + ")"
 	}
@@ -54,5 +72,6 @@ func describeContainers(ctx context.Context, b lab.Backend) []headless.Detail {
 	for _, name := range d.Containers {
 		names.Values = append(names.Values, say.Text{En: name})
 	}
-	return append(details, names)
+	example := headless.Detail{Label: say.Textf("try", "试一试"), Values: []say.Text{{En: d.Example}}}
+	return append(details, names, example)
 }

@@ -112,7 +112,7 @@ func (f *upFlags) run(cmd *cobra.Command, t lab.Topology) (err error) {
 	stop := f.showBackendProgress(cmd.ErrOrStderr())
 	b, err := chosen.open(f.settings)
 	if stop(); err != nil {
-		return err
+		return headless.StartError(f.ctx, err)
 	}
 	f.warnAboutServer(cmd.ErrOrStderr(), b.Capabilities())
 	l, err := headless.StartTopology(f.ctx, cmd.ErrOrStderr(), t, b, lang, lab.Dir(f.dir), lab.CertifiedAs(f.control.Hosts...))
@@ -151,6 +151,7 @@ func (f *upFlags) serve(cmd *cobra.Command, l *lab.Lab) error {
 	case f.asFixture:
 		return waitForSignal(f.ctx, func() error { return json.NewEncoder(out).Encode(s.Info()) })
 	}
+	printContainers(f.ctx, cmd.ErrOrStderr(), l.Backend(), f.control.Lang) // scripts search stdout for nodes' names
 	return waitForSignal(f.ctx, func() error { return headless.PrintNodes(out, l, s, f.control.Lang) })
 }
 

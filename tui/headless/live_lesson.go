@@ -48,11 +48,14 @@ func (t *Terminal) printTitle(ex kit.Exercise, lang kit.Lang) {
 func (t *Terminal) follow(ctx context.Context, r *kit.Runner, lang kit.Lang) {
 	l := &liveLesson{out: t, runner: r, lang: lang}
 	r.Observe(func(p kit.Progress) { l.show(ctx, p) })
-	r.Pace(func(_ context.Context, next kit.Cmd) error { // before it runs, since a reshard takes long
+	r.Pace(func(ctx context.Context, next kit.Cmd) error { // before it runs, since a reshard takes long
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		l.showUnsolved()
 		t.paragraph(stepIndent, t.Theme.Accent, next.Echo())
+		for _, command := range next.DockerCommands(ctx, r.Lab()) {
+			t.print(t.Theme.Faint.Render(stepIndent + "  " + i18n.RunWithDocker.In(lang) + command))
+		}
 		return nil
 	})
 }
@@ -84,7 +87,9 @@ func (l *liveLesson) show(ctx context.Context, p kit.Progress) {
 	case kit.Did:
 		l.isUnsolved = l.runner.Mode() == kit.Do && l.runner.Step().Solvable()
 	case kit.TypedLine:
-		l.showReply(p.Typed.Reply)
+		if ctx.Err() == nil { // otherwise the reply may only say that it was cut short
+			l.showReply(p.Typed.Reply)
+		}
 	case kit.Solved:
 		l.showUnsolved()
 		l.isUnsolved = false
@@ -110,9 +115,7 @@ func (l *liveLesson) showDetails(ctx context.Context) {
 	if l.out.Describe == nil {
 		return
 	}
-	for _, d := range l.out.Describe(ctx, l.runner.Lab().Backend()) {
-		l.out.printDetail(d, l.lang)
-	}
+	l.out.PrintDetails(l.out.Describe(ctx, l.runner.Lab().Backend()), l.lang)
 }
 
 func (l *liveLesson) showStep() {

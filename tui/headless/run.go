@@ -125,6 +125,8 @@ type Summary struct {
 	Seconds float64         `json:"took_s"`
 
 	Abandoned bool `json:"-"` // the lab of the last lesson still runs, so the program must end
+
+	interrupted bool
 }
 
 // Score counts checks. Checks of steps that were not reached count as failed. Checks of skipped lessons don't count.
@@ -189,6 +191,7 @@ func Run(ctx context.Context, o Options) Summary {
 	sum.Seconds = time.Since(began).Seconds()
 	sum.OK = sum.Failed == 0 && sum.Passed > 0 && ctx.Err() == nil
 	if ctx.Err() != nil {
+		sum.interrupted = true
 		sum.Verdict = verdict.All(sum.Verdict, verdict.NotJudged)
 	}
 	if sum.Score.Total > 0 {
@@ -247,12 +250,31 @@ func (took lessonRun) result(o Options, ex kit.Exercise) LessonResult {
 		l.timedOut = true
 		l.Error = say.Sprintf(lang, "not done within %s (--timeout): %v", "%s 内没有完成（--timeout）：%v", o.LessonTimeout, took.err)
 	case took.ctxErr != nil:
-		l.Error = say.Sprintf(lang, "interrupted: %v", "已中断：%v", took.err)
+		l.Error = took.interruption().In(lang)
 	default:
 		l.Verdict, l.Error = verdict.Failed, say.In(lang, took.err)
 	}
 	return l
 }
+
+// interruption says where a signal has stopped the lesson, and what went wrong in cleaning up. It leaves out took.err,
+// which only names the call that happened to be under way.
+func (took lessonRun) interruption() say.Text {
+	steps := took.report.Steps
+	detail := say.Textf("the nodes were still starting", "节点仍在启动")
+	if took.abandoned {
+		detail = say.Textf("%v", "%v", took.err)
+	} else if len(steps) > 0 {
+		detail = say.Textf("the run stopped in step %s", "运行停在步骤 %s", steps[len(steps)-1].Step)
+	}
+	if took.closeErr != nil {
+		detail = say.Textf("%s; then: %v", "%s；然后：%v", detail, took.closeErr)
+	}
+	return say.Textf("interrupted: %s", "已中断：%s", detail)
+}
+
+// wasInterrupted reports whether a signal has kept the lesson from passing.
+func (l LessonResult) wasInterrupted() bool { return l.Stopped && !l.timedOut && l.Status == "failed" }
 
 // lessonRun is the result of running one lesson.
 type lessonRun struct {
@@ -260,6 +282,7 @@ type lessonRun struct {
 	typedByStep  map[string][]string // lines, by step
 	errorReplies []ErrorReply
 	err          error
+	closeErr     error // the part of err that is about cleaning up
 	ctxErr       error // why its context ended before it did
 	abandoned    bool  // it has not ended
 }
@@ -284,6 +307,9 @@ func runLesson(ctx context.Context, o Options, ex kit.Exercise, at *runPosition)
 		if p.Kind == kit.Entered {
 			at.stepName.Store(p.Step)
 		}
+		if p.Kind == kit.Closed {
+			t.closeErr = p.Err
+		}
 		if p.Typed != nil {
 			t.errorReplies = append(t.errorReplies, unexpectedErrors(r.Step(), len(t.typedByStep[p.Step]), *p.Typed)...)
 			t.typedByStep[p.Step] = append(t.typedByStep[p.Step], p.Typed.Cmd.Echo())
@@ -295,7 +321,8 @@ func runLesson(ctx context.Context, o Options, ex kit.Exercise, at *runPosition)
 	t.report, err = r.RunAll(ctx)
 	t.err = ports.WithPortAdvice(err)
 	if r.Lab() == nil { // the backend never became a lab's
-		t.err = errors.Join(t.err, b.Close())
+		t.closeErr = b.Close()
+		t.err = errors.Join(t.err, t.closeErr)
 	} else {
 		t.errorReplies = append(t.errorReplies, scenarioErrorReplies(r.Lab())...)
 	}

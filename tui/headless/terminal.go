@@ -58,6 +58,13 @@ func (t *Terminal) paragraph(lead string, style lipgloss.Style, text string) {
 	t.print(lead + strings.Join(lines, "\n"+strings.Repeat(" ", indent)))
 }
 
+// PrintDetails prints the lists of a heading.
+func (t *Terminal) PrintDetails(details []Detail, lang say.Lang) {
+	for _, d := range details {
+		t.printDetail(d, lang)
+	}
+}
+
 // printDetail breaks lines between values, so that names can be copied.
 func (t *Terminal) printDetail(d Detail, lang say.Lang) {
 	const labelWidth = 12

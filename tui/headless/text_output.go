@@ -45,7 +45,11 @@ func endingText(l LessonResult, lang kit.Lang) string {
 		fmt.Fprintf(&b, "  ! %s\n", l.Overload.Note)
 	}
 	if l.Error != "" {
-		fmt.Fprintf(&b, "  %s%s\n", i18n.RunError.In(lang), strings.ReplaceAll(l.Error, "\n", "\n    "))
+		label := i18n.RunError.In(lang)
+		if l.wasInterrupted() {
+			label = ""
+		}
+		fmt.Fprintf(&b, "  %s%s\n", label, strings.ReplaceAll(l.Error, "\n", "\n    "))
 	}
 	fmt.Fprintf(&b, "  "+i18n.RunLessonResultFmt.For(l.Checks).In(lang)+"\n", l.Verdict.In(lang), l.Passed, l.Checks, l.Seconds)
 	return b.String()
@@ -100,7 +104,9 @@ func (c CheckResult) texts(lang i18n.Lang) (mark, seen, expected string) {
 func PrintSummary(w io.Writer, s Summary, lang kit.Lang) {
 	word := i18n.RunOK.In(lang)
 	hasScenarios := slices.ContainsFunc(s.Lessons, func(l LessonResult) bool { return l.File != "" })
-	if !s.OK && hasScenarios && s.Verdict == verdict.NotJudged {
+	if s.interrupted {
+		word = say.Sprintf(lang, "INTERRUPTED", "已中断")
+	} else if !s.OK && hasScenarios && s.Verdict == verdict.NotJudged {
 		word = say.Sprintf(lang, "NOT JUDGED", "无法判定")
 	} else if !s.OK {
 		word = i18n.RunNotOK.In(lang)
@@ -129,6 +135,9 @@ func PrintSummary(w io.Writer, s Summary, lang kit.Lang) {
 			"%s：后端 %s，%d 个通过，%d 个未通过，%d 个无法判定；检查 %d/%d；%.1f 秒",
 			word, where, counts[verdict.Passed], counts[verdict.Failed], counts[verdict.NotJudged], s.Score.Passed, s.Score.Total, s.Seconds))
 		return
+	}
+	if slices.ContainsFunc(s.Lessons, LessonResult.wasInterrupted) { // only the JSON counts that lesson as failed
+		s.Failed--
 	}
 	fmt.Fprintf(w, i18n.RunSummary.For(s.Passed).In(lang)+"\n",
 		word, s.Mode, where, s.Passed, s.Failed, s.Skipped, s.Score.Passed, s.Score.Total, s.Seconds)

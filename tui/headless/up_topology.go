@@ -66,18 +66,25 @@ func StartTopology(ctx context.Context, progress io.Writer, t lab.Topology, b la
 	defer StartProgress(progress, func() string { return startStatus(starting.Load(), len(t.Nodes)).In(lang) })()
 	l, err := lab.Start(ctx, t, b, append(opts, starting.Store, lab.HoldFailoversUntilReady())...)
 	if err != nil {
-		return nil, ports.WithPortAdvice(err)
+		return nil, StartError(ctx, ports.WithPortAdvice(err))
 	}
 	if err := l.WaitReady(ctx); err != nil {
-		if ctx.Err() != nil { // what is missing may fill a screen
-			err = say.Errorf("interrupted before the nodes were ready", "节点尚未就绪，已中断")
-		}
+		err = StartError(ctx, err)
 		if cerr := l.Close(); cerr != nil {
 			err = say.Errorf("%w; then: %w", "%w；然后：%w", err, cerr)
 		}
 		return nil, err
 	}
 	return l, nil
+}
+
+// StartError returns the error of a failed start. If ctx has ended, it says that instead: err then only names the call
+// that happened to be under way.
+func StartError(ctx context.Context, err error) error {
+	if ctx.Err() != nil {
+		return say.Errorf("interrupted before the nodes were ready", "节点尚未就绪，已中断")
+	}
+	return err
 }
 
 // startStatus says how many nodes have started, and after that which conditions don't hold yet. l is nil at first.
