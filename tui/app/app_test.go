@@ -319,7 +319,7 @@ func TestNextLessonFollows(t *testing.T) {
 	}
 }
 
-// The start screen offers the demonstration first, in which the lab acts in every mode. Afterwards it selects the path. The list
+// In the demonstration, the lab acts in every mode. Afterwards the start screen selects the path. The list
 // starts the demonstration with one key too.
 func TestFirstStart(t *testing.T) {
 	w := &fakeApp{store: newMemoryStore()}
@@ -328,7 +328,7 @@ func TestFirstStart(t *testing.T) {
 	cfg.Demo.Shown = true
 	m := New(cfg)
 	m.common.WrapWaitingCmd = func(tea.Cmd) tea.Cmd { return nil }
-	sendMsg(m, enter)
+	sendMsg(m, runesKey("d"))
 	if len(w.sessions) != 1 || w.sessions[0].Ex.ID != "play/demo" || w.modes[0] != kit.Watch {
 		t.Fatalf("opened %d labs, %v; want len(w.sessions) = 1, w.sessions[0].Ex.ID = %q, w.modes[0] = %v", len(w.sessions), w.modes, "play/demo", kit.Watch)
 	}
@@ -344,7 +344,7 @@ func TestFirstStart(t *testing.T) {
 	if sendMsg(again, runesKey("a")); !strings.Contains(again.View(), "0/2 lessons done") {
 		t.Errorf("a does not open the list:\n%s", again.View())
 	}
-	if sendMsg(again, runesKey("s")); !strings.Contains(again.View(), "Launch a topology") {
+	if sendMsg(again, runesKey("s")); !strings.Contains(again.View(), "Open a playground") {
 		t.Errorf("s does not open the start screen:\n%s", again.View())
 	}
 }

@@ -128,15 +128,15 @@ func lessonOf(id string) kit.Exercise {
 	return all[slices.IndexFunc(all, func(ex kit.Exercise) bool { return ex.ID == id })]
 }
 
-// A scene is the lab's to act, whatever the learner's mode. Only its own step counts, and it leads back to the cluster's menu.
-func TestSceneOpensFromStartScreen(t *testing.T) {
+// In a step of the tour the lab acts, whatever the learner's mode. Only that step counts, and it leads back to "More".
+func TestTourStepOpensFromStartScreen(t *testing.T) {
 	for _, mode := range []string{"", "do"} {
 		dir := t.TempDir()
 		if err := newAppDriver(t, dir).diskStore.SetSettings(state.Settings{Lang: "en", Mode: mode}); err != nil {
 			t.Fatal(err)
 		}
 		s := newAppDriver(t, dir)
-		s.press("4 3")
+		s.press("m r")
 		if at := s.Status(); at.Lesson.ID != exercises.TourID || at.Lesson.Steps[at.Step].Name != "reshard" || s.modes[0] != kit.Watch {
 			t.Fatalf("mode %q: step %d of %q is open, in the modes %v", mode, at.Step, at.Lesson.ID, s.modes)
 		}
@@ -146,7 +146,7 @@ func TestSceneOpensFromStartScreen(t *testing.T) {
 		s.press("/m /m /m")
 		s.finishLesson()
 		s.press("q") // closes the recap
-		s.wantText(i18n.MenuScenesTitle.In(s.common.Lang))
+		s.wantText(i18n.MenuJumpTitle.In(s.common.Lang))
 		if got, want := s.diskStore.Settings(), (state.Settings{Lang: "en", Mode: mode}); got != want {
 			t.Errorf("settings = %+v, want %+v", got, want)
 		}
@@ -158,7 +158,7 @@ func TestSceneOpensFromStartScreen(t *testing.T) {
 
 func TestLaunchLeadsBackToTheStart(t *testing.T) {
 	s := newAppDriver(t, t.TempDir())
-	for key, nodes := range map[string]int{"1": 1, "2": 3, "3": 6} {
+	for key, nodes := range map[string]int{"1": 1, "2": 3, "3": 6, "4": 6} {
 		s.press(key)
 		if ex := s.Status().Lesson; !ex.Free || len(ex.Topology().Nodes) != nodes {
 			t.Errorf("%s opens %q, want a playground of %d nodes", key, ex.ID, nodes)
@@ -176,6 +176,21 @@ func TestContinueLastLesson(t *testing.T) {
 	s := newAppDriver(t, dir)
 	if s.press("enter"); s.Status().Lesson.ID != want {
 		t.Errorf("enter opens %q, want %q", s.Status().Lesson.ID, want)
+	}
+}
+
+func TestEnterStartsAndContinuesTheTour(t *testing.T) {
+	dir := t.TempDir()
+	for want, step := range lessonOf(exercises.TourID).Steps[:2] {
+		s := newAppDriver(t, dir)
+		s.press("enter")
+		at := s.Status()
+		if at.Lesson.ID != exercises.TourID || at.Step != want {
+			t.Fatalf("enter opens step %d of %q, want step %d of the tour", at.Step, at.Lesson.ID, want)
+		}
+		if err := s.diskStore.Pass(exercises.TourID, "watch", step.Name); err != nil {
+			t.Fatal(err)
+		}
 	}
 }
 
@@ -210,8 +225,9 @@ func TestReleasedPathLeadsToTheNewLessons(t *testing.T) {
 		}
 	}
 	s := newAppDriver(t, dir)
+	s.press("m")
 	s.wantText(fmt.Sprintf("%d/%d", len(path)-len(want), len(path)))
-	for s.press("enter"); s.lesson != nil && len(got) < len(path); s.finishLesson() {
+	for s.press("q c"); s.lesson != nil && len(got) < len(path); s.finishLesson() {
 		got = append(got, s.lesson.LessonID())
 	}
 	if len(want) == 0 || !slices.Equal(got, want) {

@@ -26,6 +26,7 @@ func TestMouseOpensEntriesAndLessons(t *testing.T) {
 		s := newAppDriver(t, t.TempDir())
 		sendMsg(s.Model, page.SetMode{Mode: kit.Do})
 		s.common.SetLang(lang)
+		s.click(i18n.MenuMore.In(lang))
 		s.click(i18n.MenuAllLessons.In(lang))
 		title := string([]rune(lessonOf("sentinel/old-master").Title.In(lang))[:8])
 		if s.click(title); s.lesson != nil {
@@ -42,6 +43,13 @@ func TestMouseOpensEntriesAndLessons(t *testing.T) {
 			t.Errorf("calls = %s, want kill node-1\n%s", calls, s.View())
 		}
 	}
+}
+
+func TestMouseOpensADocumentFromThePreview(t *testing.T) {
+	s := newAppDriver(t, t.TempDir())
+	s.press("j")
+	s.click("Build and grow a cluster")
+	s.wantText("Sections", "Build and grow a cluster")
 }
 
 func TestDragSaysHowToSelectText(t *testing.T) {

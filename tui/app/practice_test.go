@@ -20,13 +20,13 @@ func TestGuestsNeverRunTheirOwnCode(t *testing.T) {
 			return nil, errors.New("no module")
 		}
 		m := New(cfg)
-		isOffered := strings.Contains(m.View(), "Write a client")
+		isOffered := strings.Contains(m.View(), "Exercises in Go")
 		m.Update(page.OpenPractice{})
 		m.Update(page.LeavePage{}) // waits for the page's work
 		if isOffered == isGuest || wasOpened == isGuest {
 			t.Errorf("guest: %t; offered: %t, opened: %t; want both only for the owner", isGuest, isOffered, wasOpened)
 		}
-		if !strings.Contains(m.View(), "Launch a topology") {
+		if !strings.Contains(m.View(), "Open a playground") {
 			t.Errorf("after leaving, want the start screen, got:\n%s", m.View())
 		}
 	}

@@ -17,7 +17,7 @@ import (
 // afterTour takes the whole tour from the start screen.
 func afterTour(t *testing.T) *appDriver {
 	s := newAppDriver(t, t.TempDir())
-	s.press("4 s")
+	s.press("s")
 	s.finishLesson()
 	return s
 }
@@ -88,7 +88,7 @@ func TestTheTourEndsInTheRecap(t *testing.T) {
 
 	s = afterTour(t)
 	s.press("q")
-	s.wantText(i18n.MenuScenesTitle.En)
+	s.wantText(i18n.MenuLaunchTitle.En)
 }
 
 func TestEnterLeadsOutOfTheRecap(t *testing.T) {

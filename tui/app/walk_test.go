@@ -66,9 +66,9 @@ func TestTheTourGoesOnWhereItWasLeft(t *testing.T) {
 	if err := s.diskStore.Pass(exercises.TourID, "watch", "slot"); err != nil {
 		t.Fatal(err)
 	}
-	s.press("4 s q enter")
+	s.press("s q enter")
 	s.wantText("step 2/6", "continue at this step")
-	s.press("y 2 q enter") // a scene always begins at its own step
+	s.press("y e q enter") // a scene always begins at its own step
 	s.wantText("step 3/6", "Leave? The lab stops.")
 }
 

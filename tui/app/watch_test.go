@@ -28,6 +28,7 @@ func TestOnlyOwnersMayFollowATutorial(t *testing.T) {
 		cfg := (&fakeApp{store: newMemoryStore()}).config()
 		cfg.ShowStartScreen, cfg.IsGuest, cfg.StartWatching = true, isGuest, func() follow.Source { return source }
 		m := New(cfg)
+		sendMsg(m, runesKey("m"))
 		if isOffered := strings.Contains(m.View(), "Follow a tutorial"); isOffered == isGuest {
 			t.Errorf("guest: %v; the start screen offers it: %v", isGuest, isOffered)
 		}
@@ -41,7 +42,7 @@ func TestOnlyOwnersMayFollowATutorial(t *testing.T) {
 			{page.OpenWatch{}, "read-only"},
 			{page.ToggleHelp{}, "dismiss"},
 			{widget.Press("x")[0], "read-only"},
-			{page.LeavePage{}, "Launch a topology"},
+			{page.LeavePage{}, "All lessons"},
 		} {
 			if m.Update(step.msg); !strings.Contains(m.View(), step.want) {
 				t.Fatalf("after %T, want %q in:\n%s", step.msg, step.want, m.View())

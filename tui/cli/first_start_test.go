@@ -75,13 +75,13 @@ func (n *newcomer) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	return n, cmd
 }
 
-// From an empty home, the demonstration's failover is two keys away, and each of the cluster's scenes at most six. The
+// From an empty home, the demonstration's failover is two keys away, and each of the tour's subjects at most six. The
 // keys include a prediction. A step passes only if its event took place on the nodes.
 func TestNewcomerReachesFirstStep(t *testing.T) {
 	testset.All.Only(t)
 	lang := kit.En
-	scene := func(label, key string, offers ...cue) []cue {
-		return append([]cue{{i18n.MenuCluster.In(lang), "4"}, {label, key}, predict}, offers...)
+	jump := func(label, key string, offers ...cue) []cue {
+		return append([]cue{{i18n.MenuMore.In(lang), "m"}, {label, key}, predict}, offers...)
 	}
 	for _, c := range []struct {
 		name, lesson, step string
@@ -91,20 +91,20 @@ func TestNewcomerReachesFirstStep(t *testing.T) {
 	}{
 		{
 			"a failover", play.Demo().ID, "dies", []string{"✗ killed", "▶promotion"},
-			[]cue{{i18n.MenuDemo.In(lang), "enter"}, predict}, 2,
+			[]cue{{i18n.MenuMore.In(lang), "d"}, predict}, 2,
 		},
 		{
 			"hash tags", exercises.TourID, "tags", []string{"CRC16(user:48)"},
-			scene(i18n.SceneHashTags.In(lang), "1", sendOffer, cue{wantText: "▲ 9744  CROSSSLOT"}, sendOffer), 6,
+			jump(i18n.MenuTourHashTags.In(lang), "h", sendOffer, cue{wantText: "▲ 9744  CROSSSLOT"}, sendOffer), 6,
 		},
 		{
 			"kill a master and the election", exercises.TourID, "kill",
 			[]string{"✗ killed", "▶fail?", "votes 1/2", "▶client"},
-			scene(i18n.SceneKillMaster.In(lang), "2", sendOffer), 6,
+			jump(i18n.MenuTourElection.In(lang), "e", sendOffer), 6,
 		},
 		{
 			"reshard", exercises.TourID, "reshard", []string{"node-2 → node-1", "slots moved: "},
-			scene(i18n.SceneReshard.In(lang), "3", sendOffer), 6,
+			jump(i18n.MenuTourReshard.In(lang), "r", sendOffer), 6,
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -137,7 +137,7 @@ func (p *terminal) press(keys string) {
 // openFirstLesson goes from the start screen to the list, and opens the first lesson.
 func (p *terminal) openFirstLesson() {
 	p.t.Helper()
-	p.waitForMatch("Launch a topology")
+	p.waitForMatch("Open a playground")
 	p.press("a")
 	p.waitForMatch("First path")
 	p.press("\r")
@@ -203,7 +203,7 @@ func TestOnlyTheScreenAsksTheTerminal(t *testing.T) {
 		if line == "" {
 			p.waitForMatch(regexp.QuoteMeta(question))
 			p.press("\x1b]11;rgb:0000/0000/0000\x1b\\\x1b[1;1R")
-			p.waitForMatch("Launch a topology")
+			p.waitForMatch("Open a playground")
 			p.press("\x03\x03")
 		}
 		p.wantCleanExit(cmd.Wait())

@@ -29,7 +29,7 @@ import (
 // The learner took section 3.2 of the first document, added keys of their own, and left after the failover to node-2.
 func TestReleasedWalkthroughContinues(t *testing.T) {
 	inproc.Bubble(t, func(t *testing.T) {
-		cues := []cue{{"Walk through a document", "b"}, {"✓ 3.2", "1"}, {"▸ ○ 3.3", "enter"}}
+		cues := []cue{{"Five documents", "b"}, {"✓ 3.2", "1"}, {"▸ ○ 3.3", "enter"}}
 		shows := []string{"1. The old master returns", "✗ killed", "mymaster = node-2"}
 		l, _ := continueWalkthrough(t, "walkthrough", cues, shows...)
 		masterPort := fmt.Sprint(l.MustNode("node-2").Port())

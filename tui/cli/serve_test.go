@@ -141,7 +141,7 @@ func TestServe(t *testing.T) {
 	var both []*student
 	for _, name := range []string{"anna", "bo"} {
 		s := loginStudent(t, addr, name)
-		s.waitForText("Launch a topology")
+		s.waitForText("Open a playground")
 		s.press("a")
 		s.waitForText("First path")
 		s.press("\r")
@@ -166,7 +166,7 @@ func TestStudentSavesTheSummary(t *testing.T) {
 	testset.All.Only(t)
 	addr, dir := startClass(t)
 	s := loginStudent(t, addr, "anna")
-	for _, c := range [][2]string{{"Launch a topology", "a"}, {"First path", "p"}, {"What you saw", "w"}} {
+	for _, c := range [][2]string{{"Open a playground", "a"}, {"First path", "p"}, {"What you saw", "w"}} {
 		s.waitForText(c[0])
 		s.press(c[1])
 	}

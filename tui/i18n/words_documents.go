@@ -2,11 +2,13 @@ package i18n
 
 // The walkthroughs of the source documents.
 var (
-	MenuDocuments  = text("Walk through a document", "按讲义逐节学习")
-	AboutDocuments = text(
-		"Follow one of five guides to Redis from its first section to its last. In the first three, you send the real "+
-			"commands, and keep what you build.",
-		"五份 Redis 讲义，任选一份，从第一节学到最后一节。前三份要亲手输入真实的命令，搭好的节点会保留。")
+	MenuDocuments     = text("Walk through a document", "按讲义逐节学习")
+	MenuFiveDocuments = text("Five documents", "五份讲义")
+	MenuDocumentsNote = text("PSYNC, Sentinel, Cluster", "主从复制、哨兵、集群")
+	AboutDocuments    = text(
+		"A walkthrough follows one document about Redis, section by section, on live nodes. "+
+			"Press `b` and then the document's number.",
+		"任选一份 Redis 讲义，在运行中的节点上逐节学习。先按 `b`，再按讲义的编号。")
 	MenuBesides = text("Also", "其他")
 	MenuClaims  = text("The documents' claims", "讲义中的说法")
 	AboutClaims = text("See which claims of the five documents hold, and open the step that tests each.",

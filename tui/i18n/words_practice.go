@@ -2,8 +2,9 @@ package i18n
 
 // The page of redislab practice.
 var (
-	MenuPractice  = text("Write a client", "编写客户端")
-	AboutPractice = text("Fix a small shop's Go code until it survives each fault. You edit `~/redislab-practice` "+
+	MenuPractice     = text("Exercises in Go", "Go 练习")
+	MenuPracticeNote = text("make a client survive", "让客户端扛住故障")
+	AboutPractice    = text("Fix a small shop's Go code until it survives each fault. You edit `~/redislab-practice` "+
 		"in your own editor, and each save runs a test.",
 		"修改一家小商店的 Go 代码，让它经受住各种故障。你在自己的编辑器中修改 `~/redislab-practice`，每次保存都会运行测试。")
 	HelpPracticeHeading = text("While you write a client", "编写客户端时")

@@ -22,37 +22,42 @@ var (
 	AboutAllLessons       = text("Browse the lessons by topic, or search them.", "按主题浏览课程，也可以搜索。")
 	MenuTestYourService   = text("Test your own service", "测试你自己的服务")
 	AboutYourService      = text("Kill the master under your own code, in a Go test. For Python, Node.js, Java, Ruby or PHP: `redislab drill sentinel -- COMMAND`.", "在 Go 测试里杀死主节点，检验你自己的代码。Python、Node.js、Java、Ruby 或 PHP 请用 `redislab drill sentinel -- COMMAND`。")
-	MenuLaunchTitle       = text("Launch a topology", "启动一种拓扑")
+	MenuLaunchTitle       = text("Open a playground", "打开试验场")
 	MenuSingleNode        = text("Single node", "单节点")
 	AboutSingleNode       = text("One node, and a program that writes to it. Kill the node, restart it, and see which writes survive.", "一个节点，加一个不停写入的程序。杀死节点再重启，看看哪些写入还在。")
-	MenuReplicas          = text("Master with replicas", "主从复制")
+	MenuReplicas          = text("Replicas", "主从复制")
 	AboutReplicas         = text("The replicas copy every write. If the master dies, nothing replaces it until you promote a replica.", "从节点复制每一次写入。主节点宕机后不会自动切换，要由你来提升从节点。")
 	MenuSentinels         = text("Sentinels", "哨兵")
 	AboutSentinel         = text("Three sentinels watch the master and promote a replica when it dies. Kill the master, or split the network.", "三个哨兵监控主节点，在它宕机后提升一个从节点。试试杀死主节点，或者制造网络分区。")
-	MenuCluster           = text("Six-node cluster", "六节点集群")
-	AboutCluster          = text("Three masters share the keys, each with a replica. Use hash tags, kill a master, watch the election, and reshard.", "三个主节点分担所有的键，各带一个从节点。使用哈希标签，杀死主节点，观看选举，再重新分片。")
+	MenuCluster           = text("Cluster", "集群")
 	MenuZones             = text("Three zones", "三个可用区")
 	AboutZones            = text("Each zone has a node and a sentinel. Kill or isolate a whole zone. Here too, a master counts as down after 5 s.", "每个可用区有一个节点和一个哨兵。试试杀死或隔离整个可用区。主节点同样在 5 秒后被判定下线。")
 	MenuChangingIPs       = text("Changing IPs", "会变的 IP")
 	AboutChangingIPs      = text("A node restarts under a new IP, as a pod does. A replaced master rejoins only if you send it `REPLICAOF`. Here too, a master counts as down after 5 s.", "节点像 Pod 一样，重启后换一个 IP。被取代的主节点要执行 `REPLICAOF` 才能重新加入。主节点同样在 5 秒后被判定下线。")
-	MenuClusterTour       = text("The whole story", "完整演练")
-	AboutClusterTour      = text(
-		"Follow a key to its slot, use hash tags, kill a master, bring it back, and reshard under load.",
-		"从键和槽讲起，然后使用哈希标签、杀死并恢复主节点、在写入的同时重新分片。")
-	MenuFreePlay  = text("Free play", "自由试验")
-	AboutFreePlay = text(
-		"A running cluster, and a program that writes to it. There are no questions: break whatever you like.",
-		"一个运行中的集群，加一个不停写入的程序。没有提问，随意制造故障。")
-	MenuScenesTitle    = text("Jump to a scene", "直接看一个场景")
-	SceneHashTags      = text("Hash tags", "哈希标签")
-	AboutHashTagsScene = text("See keys land on the slot bar, and how a hash tag puts two of them in the same slot.",
+	AboutCluster          = text(
+		"Three masters share the keys, each with a replica, and a program writes to them. Kill a master, or reshard.",
+		"三个主节点分担所有的键，各带一个从节点，还有一个不停写入的程序。试试杀死主节点，或者重新分片。")
+
+	MenuTour     = text("The tour", "导览")
+	MenuTourNote = text("hash tags, election, reshard", "哈希标签、选举、重新分片")
+	AboutTour    = text(
+		"On a live six-node cluster, use hash tags, kill a master, watch the election, and reshard under load.",
+		"在运行中的六节点集群上使用哈希标签，杀死主节点，观看选举，再在线重新分片。")
+
+	MenuMore     = text("More", "更多")
+	MenuMoreNote = text("lessons, other playgrounds", "课程、其他试验场")
+	AboutMore    = text("Press enter for this menu, or press one of its keys now.",
+		"按 enter 打开这个菜单，也可以直接按下面的键。")
+	MenuJumpTitle     = text("Tour steps and playgrounds", "导览步骤与试验场")
+	MenuTourHashTags  = text("Tour: hash tags", "导览：哈希标签")
+	AboutTourHashTags = text("See keys land on the slot bar, and how a hash tag puts two of them in the same slot.",
 		"看键如何落到槽上，以及哈希标签如何让两个键落在同一个槽。")
-	SceneKillMaster      = text("Kill a master: the election", "杀死主节点，观看选举")
-	AboutKillMasterScene = text(
+	MenuTourElection  = text("Tour: election", "导览：选举")
+	AboutTourElection = text(
 		"Kill a master and follow the election in slow motion, from the first suspicion to the promotion.",
 		"杀死一个主节点，用慢动作看完整个选举：从怀疑下线，到投票，再到从节点接替。")
-	SceneReshard      = text("Reshard under load", "在线重新分片")
-	AboutReshardScene = text("Move slots and their keys to another master while a program keeps writing.",
+	MenuTourReshard  = text("Tour: reshard", "导览：重新分片")
+	AboutTourReshard = text("Move slots and their keys to another master while a program keeps writing.",
 		"在程序不停写入的同时，把一批槽和其中的键迁移到另一个主节点。")
 )
 
@@ -74,7 +79,7 @@ var (
 	RecapAnswer              = text("The answer is “%s”", "正确答案是“%s”")
 	RecapVariableValueNote   = text(" (X stands for a value that differs from run to run.)", "（X 代表每次运行都可能不同的值。）")
 	RecapCorrected           = text("%s (now answered correctly)", "%s（重做已答对）")
-	RecapStillOnPath         = text("Still to do on your path", "学习路线上还没完成的课")
+	RecapStillOnPath         = text("Still to do in your course", "学习路线上还没完成的课")
 	RecapBuildsOn            = text("Builds on “%s”", "承接“%s”")
 	RecapBackgroundFor       = text("Gives the background to “%s”", "补充“%s”的基础知识")
 	RecapSameTopic           = text("On the same topic as “%s”", "与“%s”属于同一主题")

@@ -8,22 +8,30 @@ import (
 	"redislab/exercises/walkthrough"
 	"redislab/tui/i18n"
 	"redislab/tui/page"
-	"redislab/tui/widget"
 )
 
 // ShowDocumentsMenu shows the menus of "Walk through a document", with the first entry selected.
 func (m *StartScreen) ShowDocumentsMenu() { m.submenu, m.selectedKey = documentsMenu, "" }
 
-// documentsEntry returns the entry of "Walk through a document" in the main menu.
+// documentsEntry returns the entry "Five documents" of the main menu.
 func (m *StartScreen) documentsEntry() menuEntry {
 	lang := m.common.Lang
-	var lines []string
-	for _, e := range m.documentEntries() {
-		lines = append(lines, m.common.Theme.Faint.Render(widget.FitWidth(e.note, 9))+e.label)
+	return menuEntry{
+		key: string(documentsMenu), label: i18n.MenuFiveDocuments.In(lang), note: i18n.MenuDocumentsNote.In(lang),
+		description: i18n.AboutDocuments.In(lang), preview: m.documentList, msg: documentsMenu,
 	}
-	preview := func(int, int) []string { return lines }
-	label, about := i18n.MenuDocuments.In(lang), i18n.AboutDocuments.In(lang)
-	return menuEntry{string(documentsMenu), label, "", about, preview, documentsMenu}
+}
+
+// documentList lists the documents, each after the keys that open it from the menu that is shown.
+func (m *StartScreen) documentList(_, _ int) (lines []string) {
+	for _, e := range m.documentEntries() {
+		keys := []string{e.key}
+		if m.submenu != documentsMenu {
+			keys = []string{string(documentsMenu), e.key}
+		}
+		lines = append(lines, m.shortcutLine(e.label, keys...))
+	}
+	return lines
 }
 
 func (m *StartScreen) documentMenus() [2]menu {
@@ -31,7 +39,7 @@ func (m *StartScreen) documentMenus() [2]menu {
 	short := m.shortCourseEntry()
 	claims := menuEntry{
 		key: "c", label: i18n.MenuClaims.In(lang), description: i18n.AboutClaims.In(lang),
-		preview: m.documentsEntry().preview, msg: page.OpenHandout{},
+		preview: m.documentList, msg: page.OpenHandout{},
 	}
 	return [2]menu{
 		{i18n.MenuDocuments.In(lang), m.documentEntries()},

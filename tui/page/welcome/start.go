@@ -1,18 +1,13 @@
 package welcome
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises"
 	"redislab/exercises/kit"
-	"redislab/exercises/play"
 	"redislab/exercises/walkthrough"
-	"redislab/lab"
-	"redislab/tui/i18n"
 	"redislab/tui/page"
 )
 
@@ -54,8 +49,8 @@ func NewStartScreen(c *page.Common, course Course) *StartScreen {
 	return &StartScreen{common: c, keys: page.StartKeys(), course: course, buildLessons: exercises.BuildPath().Lessons}
 }
 
-// SelectPath selects the path in the main menus.
-func (m *StartScreen) SelectPath() { m.submenu, m.selectedKey = mainMenu, "p" }
+// SelectPath selects the first path, in the menu "More".
+func (m *StartScreen) SelectPath() { m.submenu, m.selectedKey = moreMenu, "p" }
 
 // menuEntry is a line of a menu.
 type menuEntry struct {
@@ -76,92 +71,34 @@ type (
 	openExampleTestMsg struct{}
 )
 
-const mainMenu, clusterMenu, documentsMenu submenu = "", "4", "b"
+const mainMenu, documentsMenu, moreMenu submenu = "", "b", "m"
 
+// menus returns the two menus that are shown.
 func (m *StartScreen) menus() [2]menu {
-	if m.submenu == documentsMenu {
+	switch m.submenu {
+	case documentsMenu:
 		return m.documentMenus()
+	case moreMenu:
+		return m.moreMenus()
+	default:
+		return m.mainMenus()
 	}
-	lang := m.common.Lang
-	topology := func(key, name, label, about string, settings ...string) menuEntry {
-		name = strings.Join(append([]string{play.WithShortTimeout(name)}, settings...), " ")
-		t, err := lab.ParseTopology(name)
-		if err != nil {
-			panic(err) // cannot happen: the names below are valid
-		}
-		return menuEntry{key, label, topologySymbols(t), about, m.topologyPreview(t), page.OpenPlayground{Topology: name}}
-	}
-	cluster := topology("4", "cluster", i18n.MenuCluster.In(lang), i18n.AboutCluster.In(lang))
-	if m.submenu == clusterMenu {
-		scene := func(key, step, label, about string) menuEntry {
-			return menuEntry{key, label, "", about, cluster.preview, page.OpenLesson{ID: exercises.TourID, Step: step, AsScene: true}}
-		}
-		return [2]menu{
-			{i18n.MenuCluster.In(lang), []menuEntry{
-				scene("s", "", i18n.MenuClusterTour.In(lang), i18n.AboutClusterTour.In(lang)),
-				{"f", i18n.MenuFreePlay.In(lang), "", i18n.AboutFreePlay.In(lang), cluster.preview, cluster.msg},
-			}},
-			{i18n.MenuScenesTitle.In(lang), []menuEntry{
-				scene("1", "tags", i18n.SceneHashTags.In(lang), i18n.AboutHashTagsScene.In(lang)),
-				scene("2", "kill", i18n.SceneKillMaster.In(lang), i18n.AboutKillMasterScene.In(lang)),
-				scene("3", "reshard", i18n.SceneReshard.In(lang), i18n.AboutReshardScene.In(lang)),
-			}},
-		}
-	}
-	cluster.msg = clusterMenu
-	sentinel := topology("3", "sentinel", i18n.MenuSentinels.In(lang), i18n.AboutSentinel.In(lang))
-	return [2]menu{{i18n.MenuLearnTitle.In(lang), m.learnEntries(sentinel.preview)}, {i18n.MenuLaunchTitle.In(lang), []menuEntry{
-		topology("1", "single", i18n.MenuSingleNode.In(lang), i18n.AboutSingleNode.In(lang)),
-		topology("2", "one-to-many", i18n.MenuReplicas.In(lang), i18n.AboutReplicas.In(lang)),
-		sentinel, cluster,
-		topology("5", "sentinel", i18n.MenuZones.In(lang), i18n.AboutZones.In(lang), "zones=3"),
-		topology("6", "sentinel", i18n.MenuChangingIPs.In(lang), i18n.AboutChangingIPs.In(lang), "ips=changing"),
-	}}}
 }
 
-// learnEntries returns the entries of the left main menu.
-func (m *StartScreen) learnEntries(demo func(w, h int) []string) (all []menuEntry) {
-	lang := m.common.Lang
-	walk, ex := m.ResumeWalk, m.ResumeLesson
-	if walk != nil {
-		section := walk.Document.Sections[walk.At.Section]
-		about := fmt.Sprintf(i18n.AboutResumeWalk.In(lang), section.Heading(lang))
-		preview := m.sectionsPreview(walk.Document, walk.At.Section) // the learner's nodes no longer have the planned roles
-		all = append(all, menuEntry{"c", i18n.MenuResume.In(lang), "", about, preview, walk.Msg})
-	} else if ex != nil {
-		about := fmt.Sprintf(i18n.AboutResume.In(lang), ex.Title.In(lang))
-		all = append(all, menuEntry{"c", i18n.MenuResume.In(lang), "", about, m.topologyPreview(ex.Topology()), page.OpenLesson{ID: ex.ID}})
+// shortcut returns the entry that a key opens although it isn't shown. The main menus and "More" share their keys.
+func (m *StartScreen) shortcut(key string) (e menuEntry, ok bool) {
+	var hidden [2]menu
+	switch m.submenu {
+	case mainMenu:
+		hidden = m.moreMenus()
+	case moreMenu:
+		hidden = m.mainMenus()
 	}
-	lessons := m.course.PathLessons()
-	path := menuEntry{"p", i18n.MenuFirstPath.In(lang), i18n.MenuFirstPathDuration.In(lang), i18n.AboutFirstPath.In(lang), m.pathList, page.OpenLesson{ID: exercises.PathID}}
-	if done := m.countFinished(lessons); done > 0 {
-		path.note = fmt.Sprintf("%d/%d", done, len(lessons))
+	side, row, ok := findEntry(hidden, key)
+	if !ok {
+		return menuEntry{}, false
 	}
-	if m.course.PathDone() {
-		path.label, path.description, path.msg = i18n.RecapTitle.In(lang), i18n.AboutRecap.In(lang), page.OpenRecap{}
-	}
-	demoNote := i18n.MenuDemoDuration.In(lang)
-	if m.course.Finished(play.Demo().ID) {
-		demoNote = "✓"
-	}
-	count := 0
-	for _, ch := range m.chapters() {
-		count += len(ch.Lessons)
-	}
-	all = append(all, menuEntry{"d", i18n.MenuDemo.In(lang), demoNote, i18n.AboutDemo.In(lang), demo, page.OpenDemo{}})
-	all = append(all, path, m.documentsEntry())
-	if m.common.CanPractice {
-		all = append(all, menuEntry{
-			"g", i18n.MenuPractice.In(lang), "Go", i18n.AboutPractice.In(lang), m.exerciseList, page.OpenPractice{},
-		})
-	}
-	if m.common.CanWatch {
-		all = append(all, menuEntry{"f", i18n.MenuFollowTutorial.In(lang), i18n.MenuOwnShellNote.In(lang), i18n.AboutFollowing.In(lang), demo, page.OpenWatch{}})
-	}
-	return append(all,
-		menuEntry{"a", i18n.MenuAllLessons.In(lang), fmt.Sprint(count), i18n.AboutAllLessons.In(lang), m.chapterList, page.OpenLessonList{}},
-		menuEntry{"t", i18n.MenuTestYourService.In(lang), "go test", i18n.AboutYourService.In(lang), func(w, _ int) []string { return exampleTestLines(m.common.Theme, w) }, openExampleTestMsg{}},
-	)
+	return hidden[side].entries[row], true
 }
 
 // chapters returns the chapters without the playgrounds.
@@ -193,7 +130,11 @@ func (m *StartScreen) Update(key tea.KeyMsg) tea.Cmd {
 	m.Notice = ""
 	menus, action := m.menus(), m.keys.Match(key)
 	if side, row, ok := findEntry(menus, key.String()); ok && m.card == nil {
+		m.selectedKey = key.String()
 		return m.openEntry(menus[side].entries[row])
+	}
+	if e, ok := m.shortcut(key.String()); ok && m.card == nil {
+		return m.openEntry(e)
 	}
 	side, row, _ := findEntry(menus, m.selectedKey)
 	switch back := action == page.GoBack || action == page.QuitProgram; {
@@ -208,6 +149,7 @@ func (m *StartScreen) Update(key tea.KeyMsg) tea.Cmd {
 	case action == page.QuitProgram || action == page.ShowHelp:
 		return action.Cmd()
 	case action == page.PrimaryAction:
+		m.selectedKey = menus[side].entries[row].key
 		return m.openEntry(menus[side].entries[row])
 	case action == page.EarlierStep || action == page.LaterStep:
 		other := menus[1-side].entries
@@ -221,7 +163,6 @@ func (m *StartScreen) Update(key tea.KeyMsg) tea.Cmd {
 }
 
 func (m *StartScreen) openEntry(e menuEntry) tea.Cmd {
-	m.selectedKey = e.key
 	switch msg := e.msg.(type) {
 	case submenu:
 		m.submenu, m.selectedKey = msg, ""

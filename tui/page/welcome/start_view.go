@@ -20,6 +20,9 @@ const (
 	maxHeight = 40
 )
 
+// minLearnWidth is the width that the left main menu needs for the tour's line.
+const minLearnWidth = 49
+
 // logoDots is the program's name, with one character per dot.
 const logoDots = `
 ###  ### ##  #  ##   #    ##  ###
@@ -60,10 +63,16 @@ func (m *StartScreen) View() string {
 		w = min(c.Width-8, maxWidth)
 	}
 	side, row, _ := findEntry(menus, m.selectedKey)
-	rows := max(4, len(menus[0].entries), len(menus[1].entries))
+	rows := max(len(menus[0].entries), len(menus[1].entries))
 	selected := [2]int{-1, -1}
 	selected[side] = row
-	lines := slices.Concat(m.banner(w, h), widget.JoinSideBySide(m.drawMenu(menus[0], selected[0], w/2, rows), m.drawMenu(menus[1], selected[1], w-w/2, rows)))
+	leftWidth := w / 2
+	if m.submenu == mainMenu {
+		leftWidth = max(leftWidth, minLearnWidth)
+	}
+	left := m.drawMenu(menus[0], selected[0], leftWidth, rows)
+	right := m.drawMenu(menus[1], selected[1], w-leftWidth, rows)
+	lines := slices.Concat(m.banner(w, h), widget.JoinSideBySide(left, right))
 	var notice []string
 	if m.Notice != "" {
 		notice = widget.WrapLines(c.Theme.Warn.Render(widget.Truncate(m.Notice, 2*w-10)), w)
@@ -114,6 +123,13 @@ func (m *StartScreen) drawMenu(menu menu, cursor, width, rows int) []string {
 		lines = append(lines, t.Target(mark+t.Key.Render(e.key)+"  "+label+t.Faint.Render(e.note), widget.Press(e.key)))
 	}
 	return box.Render(t, lines)
+}
+
+// shortcutLine draws a line of a preview: some keys, and the entry that they open.
+func (m *StartScreen) shortcutLine(label string, keys ...string) string {
+	t := m.common.Theme
+	line := t.Key.Render(strings.Join(keys, " ")) + "  " + label
+	return t.Target(line, widget.Press(keys...))
 }
 
 // drawPreview draws an entry's description, and its picture in the middle of the remaining room.

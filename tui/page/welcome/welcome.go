@@ -1,5 +1,5 @@
-// Package welcome is the start screen, which offers the demonstration, the path and the four topologies. It also provides the card that
-// asks once how the learner wants to take lessons.
+// Package welcome is the start screen, which offers the tour, the documents, the exercises and four playgrounds.
+// It also provides the card that asks once how the learner wants to take lessons.
 //
 //	m := welcome.NewStartScreen(common, course)
 //	cmd := m.Update(msg)          // enter returns page.OpenDemo, page.OpenLesson, page.OpenPlayground …

@@ -22,6 +22,7 @@ import (
 func newWelcome(lang kit.Lang, w, h int) (*welcome.StartScreen, *page.Common) {
 	c := page.NewCommon(golden.PlainTheme(), lang)
 	c.SetSize(w, h)
+	c.CanPractice, c.CanWatch = true, true
 	return welcome.NewStartScreen(c, smallCourse{}), c
 }
 
@@ -57,9 +58,10 @@ func pressInWelcome(m interface{ Update(tea.KeyMsg) tea.Cmd }, keys ...string) (
 }
 
 func TestWelcomeScreens(t *testing.T) {
+	screens := map[string]string{"start": "", "documents": "down", "path": "m down", "own": "t", "build": "b"}
 	for _, size := range [][2]int{{80, 24}, {120, 40}, {200, 50}} {
 		for _, lang := range kit.Langs() {
-			for name, keys := range map[string]string{"start": "", "path": "down", "cluster": "4", "own": "t", "build": "b"} {
+			for name, keys := range screens {
 				m, _ := newWelcome(lang, size[0], size[1])
 				pressInWelcome(m, strings.Fields(keys)...)
 				golden.CompareScreen(t, fmt.Sprintf("%s-%s-%dx%d", name, lang, size[0], size[1]), m.View(), size[0], size[1])
@@ -71,7 +73,7 @@ func TestWelcomeScreens(t *testing.T) {
 // On the smallest screen no label is cut, also with a lesson to continue and a notice, and with ASCII only.
 func TestMenusFit(t *testing.T) {
 	for _, lang := range kit.Langs() {
-		for _, keys := range []string{"", "4", "b"} {
+		for _, keys := range []string{"", "m", "b"} {
 			m, c := newWelcome(lang, 80, 24)
 			c.Theme.ASCII, m.ResumeLesson = true, &exercises.Path().Lessons[0]
 			pressInWelcome(m, strings.Fields(keys)...)
@@ -90,34 +92,53 @@ func TestMenusFit(t *testing.T) {
 
 // Each entry leads to the page that its text names, by its own key and by the arrows.
 func TestMenuEntriesOpenPages(t *testing.T) {
-	scene := func(step string) tea.Msg { return page.OpenLesson{ID: exercises.TourID, Step: step, AsScene: true} }
+	tourAt := func(step string) tea.Msg { return page.OpenLesson{ID: exercises.TourID, Step: step, AsScene: true} }
 	for keys, want := range map[string]tea.Msg{
-		"enter":                page.OpenDemo{},
-		"p":                    page.OpenLesson{ID: exercises.PathID},
-		"down enter":           page.OpenLesson{ID: exercises.PathID},
-		"a":                    page.OpenLessonList{},
-		"1":                    page.OpenPlayground{Topology: "single"},
-		"tab enter":            page.OpenPlayground{Topology: "single"},
-		"2":                    page.OpenPlayground{Topology: "one-to-many"},
-		"3":                    page.OpenPlayground{Topology: play.WithShortTimeout("sentinel")},
-		"4 f":                  page.OpenPlayground{Topology: play.WithShortTimeout("cluster")},
-		"up up up enter enter": scene(""),
-		"5":                    page.OpenPlayground{Topology: play.WithShortTimeout("sentinel") + " zones=3"},
-		"6":                    page.OpenPlayground{Topology: play.WithShortTimeout("sentinel") + " ips=changing"},
-		"b enter":              page.OpenDocument{ID: "document-1"},
-		"b b":                  page.OpenLesson{ID: "replication/start-all", OnBuildPath: true},
-		"b 3":                  page.OpenDocument{ID: "document-3"},
-		"b esc enter c":        page.OpenHandout{},
-		"4 1":                  scene("tags"),
-		"4 2":                  scene("kill"),
-		"4 3":                  scene("reshard"),
-		"4 esc 1":              page.OpenPlayground{Topology: "single"},
-		"t 1":                  nil,
-		"t q q":                page.Quit{},
+		"enter":         tourAt(""),
+		"d":             page.OpenDemo{},
+		"d enter":       tourAt(""),
+		"m enter":       page.OpenDemo{},
+		"g":             page.OpenPractice{},
+		"f":             page.OpenWatch{},
+		"m b 2":         page.OpenDocument{ID: "document-2"},
+		"b 6":           nil,
+		"t d":           nil,
+		"p":             page.OpenLesson{ID: exercises.PathID},
+		"m down enter":  page.OpenLesson{ID: exercises.PathID},
+		"a":             page.OpenLessonList{},
+		"1":             page.OpenPlayground{Topology: "single"},
+		"tab enter":     page.OpenPlayground{Topology: "single"},
+		"2":             page.OpenPlayground{Topology: "one-to-many"},
+		"3":             page.OpenPlayground{Topology: play.WithShortTimeout("sentinel")},
+		"4":             page.OpenPlayground{Topology: play.WithShortTimeout("cluster")},
+		"s":             tourAt(""),
+		"5":             page.OpenPlayground{Topology: play.WithShortTimeout("sentinel") + " zones=3"},
+		"6":             page.OpenPlayground{Topology: play.WithShortTimeout("sentinel") + " ips=changing"},
+		"b enter":       page.OpenDocument{ID: "document-1"},
+		"b b":           page.OpenLesson{ID: "replication/start-all", OnBuildPath: true},
+		"b 3":           page.OpenDocument{ID: "document-3"},
+		"b esc enter c": page.OpenHandout{},
+		"m h":           tourAt("tags"),
+		"m e":           tourAt("kill"),
+		"r":             tourAt("reshard"),
+		"m esc 1":       page.OpenPlayground{Topology: "single"},
+		"t 1":           nil,
+		"t q q":         page.Quit{},
 	} {
 		m, _ := newWelcome(kit.En, 80, 24)
 		if got := pressInWelcome(m, strings.Fields(keys)...); got != want {
 			t.Errorf("%s sent %#v, want %#v\n%s", keys, got, want, m.View())
+		}
+	}
+}
+
+func TestGuestsHaveNoKeysForTheHostsMachine(t *testing.T) {
+	for _, keys := range []string{"g", "f", "m g", "m f"} {
+		m, c := newWelcome(kit.En, 80, 24)
+		c.CanPractice, c.CanWatch = false, false
+		got := pressInWelcome(m, strings.Fields(keys)...)
+		if got != nil {
+			t.Errorf("%s sent %#v, want nothing", keys, got)
 		}
 	}
 }
