@@ -119,12 +119,9 @@ type settings struct {
 func Command() *cobra.Command {
 	var s settings
 	root := &cobra.Command{
-		Use:   "redislab [LESSON]",
-		Short: "Learn how Redis fails over, on live nodes",
-		Long: "Redis Lab teaches replication, Sentinel and Cluster on live nodes, in English and Chinese.\n\n" +
-			"Run it without arguments for the start screen, or name a lesson to open it.\n" +
-			"The names document-1 to document-5 open the walkthroughs.\n" +
-			"Of the commands, only demo, tour and play need a terminal.",
+		Use:           "redislab [LESSON]",
+		Short:         "Learn how Redis fails over, on live nodes",
+		Long:          rootHelp,
 		Args:          s.acceptLessonArg,
 		SilenceErrors: true, SilenceUsage: true,
 		RunE: func(cmd *cobra.Command, _ []string) error { return openTUI(cmd.Context(), s) },
@@ -138,10 +135,8 @@ func Command() *cobra.Command {
 	f.StringVar(&s.lang, "lang", "", "language: en or zh (default: from your locale)")
 	f.StringArrayVar(&s.lessonDirs, "lessons", nil, "add your own lessons from `DIR`; see redislab lint --help")
 	addOpenFlags(root, &s)
-	root.AddCommand(demoCommand(&s), tourCommand(&s), playCommand(&s), exploreCommand(&s), drillCommand(&s), explainCommand(&s), whatIfCommand(&s), collectCommand(&s),
-		watchCommand(&s), practiceCommand(&s),
-		listCommand(&s), runCommand(&s), gradeCommand(&s), upCommand(&s), ctlCommand(), lintCommand(&s), serveCommand(&s),
-		reportCommand(&s), programsCommand(&s), versionCommand())
+	addCommands(root, &s)
+	hideBoolValues(root)
 	return root
 }
 
