@@ -101,7 +101,7 @@ WALKTHROUGH = $(if $(DOCUMENT),document-$(DOCUMENT:document-%=%),$(TOPOLOGY_LESS
 IMAGE =
 CONTAINER_BACKEND = --backend $(if $(IMAGE),docker-redis --server $(IMAGE),docker)
 
-containers: build ## a walkthrough in containers: DOCUMENT=1 to 5, or TOPOLOGY=single, replicated, sentinel or cluster; IMAGE=redis:8
+containers: build ## in containers, a walkthrough (DOCUMENT=1 to 5) or a lesson (TOPOLOGY=single, replicated, sentinel or cluster); IMAGE=redis:8
 	@./bin/redislab run $(CONTAINER_BACKEND) $(ARGS) $(if $(DOCUMENT),--main-route )$(WALKTHROUGH)
 	@echo
 	@echo "The lab has removed its containers. To take the steps yourself:"

@@ -47,7 +47,8 @@ The deployment: zones=3, hosts=3, ips=own|changing, names=yes, dataset=20gb, ban
 func playCommand(root *settings) *cobra.Command {
 	var s settings
 	cmd := &cobra.Command{
-		Use: "play [TOPOLOGY [NAME=VALUE...] | FILE] [-- COMMAND...]", Short: "Break a running topology and see how a client is affected",
+		Use:   "play [TOPOLOGY [NAME=VALUE...] | FILE] [-- COMMAND...]",
+		Short: "Open a playground: break a topology, and watch a client",
 		Long: "Open a playground: a running topology, and a program that keeps writing to it.\nBreak things, and see how the program is affected.\n\n" +
 			"Press /w to save what you did to a file; redislab play FILE replays it. " +
 			"The default topology is sentinel.\n\n" +
@@ -121,7 +122,7 @@ func demoCommand(root *settings) *cobra.Command {
 func tourCommand(root *settings) *cobra.Command {
 	var s settings
 	cmd := &cobra.Command{
-		Use: "tour", Short: "Tour a six-node cluster: hash tags, failover and resharding", Args: noArgs,
+		Use: "tour", Short: "Take the tour of a cluster: hash tags, election, reshard", Args: noArgs,
 		Long: "Tour a six-node cluster. Follow a key to its slot, use hash tags, kill a master and watch the election, bring the master back,\n" +
 			"and reshard under load.\n\nYou predict, and then send each command with enter, or type it yourself.",
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -35,6 +35,21 @@ func TestEveryTextHasBothLanguages(t *testing.T) {
 	}
 }
 
+// Each kind of content has one name: tour (导览), walkthrough (逐节学习), lesson (课程, counted as 课), exercise (练习)
+// and playground (试验场). A course (路线) is a list of lessons.
+func TestRetiredWordsStayOut(t *testing.T) {
+	english := regexp.MustCompile(`(?i)\b(story|stories|scene|guided?|practice|sandbox|free play|curriculum)s?\b`)
+	chinese := regexp.MustCompile(`故事|之旅|指南|沙盒|沙箱|完整演练|自由试验`)
+	releasedNames := regexp.MustCompile(`(redislab|make)[ -]practice`)
+	for name, text := range declaredTexts(t) {
+		prose := releasedNames.ReplaceAllString(text.En, "")
+		retired := append(english.FindAllString(prose, -1), chinese.FindAllString(text.Zh, -1)...)
+		if len(retired) > 0 {
+			t.Errorf("%s says %q, want tour, walkthrough, lesson, exercise or playground", name, retired)
+		}
+	}
+}
+
 // otherForm ends the name of a Plural's form for numbers other than 1.
 const otherForm = ".other"
 

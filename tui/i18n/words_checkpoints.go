@@ -94,5 +94,5 @@ var (
 	NotSavedStay     = text("stay here", "留在这里")
 	NotSavedGoOn     = text("go on without this checkpoint", "不保存这个检查点，继续")
 	NotSavedDiscard  = text("go anyway, and lose what isn't saved", "仍然离开，丢弃未保存的内容")
-	AboutResumeWalk  = text("Continue your walkthrough at “%s”.", "从“%s”继续学习讲义。")
+	AboutResumeWalk  = text("Continue your walkthrough at “%s”.", "从“%s”继续逐节学习。")
 )

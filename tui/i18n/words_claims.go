@@ -2,7 +2,7 @@ package i18n
 
 // The claims in the source documents.
 var (
-	CheckHandoutLabel  = text("check your handout", "核对讲义")
+	CheckHandoutLabel  = text("check a document", "核对讲义")
 	HandoutKeyLabel    = text("claims", "讲义")
 	ProveClaimLabel    = text("prove it", "去验证")
 	OnlyDoubtfulClaims = text("doubtful claims only", "只看有问题的")

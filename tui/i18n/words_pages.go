@@ -3,7 +3,7 @@ package i18n
 // The list of lessons.
 var (
 	LangName             = text("English", "中文")
-	CurriculumTitle      = text("Curriculum", "课程")
+	CurriculumTitle      = text("Lessons", "课程")
 	ModeKeyLabel         = text("mode", "模式")
 	WatchModeName        = text("watch", "观看")
 	DoModeName           = text("do", "动手")
@@ -54,6 +54,6 @@ var (
 	HelpTitle             = text("Help", "帮助")
 	HelpClose             = text("any key: close", "按任意键关闭")
 	HelpShowSymbolsHint   = text("?: what the signs mean · any other key: close", "?：图中符号的含义 · 按其他任意键关闭")
-	HelpCurriculumHeading = text("In the curriculum", "在课程列表")
+	HelpCurriculumHeading = text("In the list of lessons", "在课程列表")
 	HelpAtNodeSyntax      = text("@NODE CMD runs one command there. @NODE switches to it. See @lab help.", "“@节点 命令”在该节点执行一次，“@节点”切换节点，另见 @lab help。")
 )

@@ -7,9 +7,9 @@ var (
 	AboutPractice    = text("Fix a small shop's Go code until it survives each fault. You edit `~/redislab-practice` "+
 		"in your own editor, and each save runs a test.",
 		"修改一家小商店的 Go 代码，让它经受住各种故障。你在自己的编辑器中修改 `~/redislab-practice`，每次保存都会运行测试。")
-	HelpPracticeHeading = text("While you write a client", "编写客户端时")
+	HelpPracticeHeading = text("In an exercise", "在练习中")
 
-	PracticeTitle     = text("Practice", "编程练习")
+	PracticeTitle     = text("Exercises", "练习")
 	PracticeEdit      = text("Edit and save", "编辑并保存")
 	PracticePassedFmt = text("%d/%d passed", "已通过 %d/%d")
 	PracticeLessonFmt = text("The lesson behind it: `redislab %s`", "相关课程：`redislab %s`")
@@ -21,7 +21,7 @@ var (
 	PracticePrints    = text("Printed in this run:", "本次运行的打印输出：")
 	PracticeWellDone  = text("Your code passes. Here is what our solution does:", "你的代码通过了。参考解答是这样做的：")
 	PracticeAllDone   = text("You have passed every exercise. Here is what our last solution does:",
-		"你已通过全部练习。最后一题的参考解答是这样做的：")
+		"你已通过全部练习。最后一道练习的参考解答是这样做的：")
 
 	PracticeRunningFmt   = text("Compiling and testing… %d s", "正在编译和测试… %d 秒")
 	PracticeRecordingFmt = text("Running the test again to record it… %d s", "正在重新运行测试并录制… %d 秒")
@@ -54,10 +54,10 @@ var (
 
 	PracticeUpgradeKey  = text("upgrade the tests", "升级测试")
 	PracticeEnterKey    = text("test again, or go on", "重新测试，或继续")
-	PracticeNextKey     = text("next exercise", "下一题")
+	PracticeNextKey     = text("next exercise", "下一道练习")
 	PracticeRetryKey    = text("try again", "重试")
 	PracticeResultKey   = text("result", "结果")
-	PracticeExerciseKey = text("exercise", "换题")
+	PracticeExerciseKey = text("exercise", "换练习")
 	PracticeHintKey     = text("hint", "提示")
 	PracticeSolutionKey = text("solution", "解答")
 	PracticePlayKey     = text("play the run", "播放运行")

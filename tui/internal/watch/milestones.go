@@ -257,8 +257,8 @@ func suggestFailure(g *group) Suggestion {
 		return suggest(lesson, "To try failures on a copy, save these nodes with w, and give the folder to `redislab play`.",
 			"想在副本上演练故障，请按 w 保存这些节点，再把文件夹交给 `redislab play`。")
 	}
-	return suggest(lesson, "If this is for practice, `%s` stops the master %s. Then watch the election.",
-		"如果这只是练习，可以用 `%s` 停止主节点 %s，然后观看选举。", killCommand(g, masters[0]), masters[0].addr)
+	return suggest(lesson, "If these are test nodes, `%s` stops the master %s. Then watch the election.",
+		"如果这些是测试节点，可以用 `%s` 停止主节点 %s，然后观看选举。", killCommand(g, masters[0]), masters[0].addr)
 }
 
 // killCommand returns the command that stops one node, and spares the other servers in its container.
