@@ -20,11 +20,23 @@
 // The lab's clock slows down while the diagram replays an election. Processes and containers keep their speed, so with those backends the
 // diagram lags by a few seconds. A lesson slows only the first election of each step.
 //
-// The hands-on lessons use the ports of their guides. If one of them is taken, they move to 8101 or above.
+// The hands-on lessons use the ports of their documents. If one of them is taken, they move to 8101 or above.
 // The first path's summary is saved in the current folder, or in the state folder if that fails.
 //
 // On Windows, the lessons cluster/nodes-file and cluster/own-log need Developer Mode, because they use symbolic links.
 // The lesson versions/upgrade runs only on the lab's own nodes, and versions/two-connections only on a real Redis 8.
+//
+// # Progress and checkpoints
+//
+// If the state folder can't be written, the lab still opens, and says that nothing will be saved. To get an error
+// instead, name the folder with --state-dir.
+//
+// If saving fails without a terminal, the exit status is 1. If a checkpoint doesn't start, for example because its port
+// is in use, enter tries again, and /r offers the others.
+//
+// A lab's checkpoints may take 256 MB in the state folder's labs. Beyond that, the large ones go first, and among
+// those the oldest. The newest, the furthest and the two ends of an undo always stay. A file of over 640 MB is refused
+// unread.
 //
 // # The prompt
 //
@@ -68,6 +80,11 @@
 // its end.
 // Outdated results are removed first, so a failed run leaves no old verdict.
 //
+// A result has its checksum in a comment or JSON field named redislab_checksum. report keeps its checksums in the
+// state folder, and in .redislab-checksums beside the report. It refuses to change a file that matches none of them.
+//
+// A result without a checksum counts as edited. To avoid the copies, delete the result before each run.
+//
 // Errors, events and results show (hidden) for a password in a URL, setting, flag, Redis command or echo line. A password of four or more
 // characters is also hidden wherever else it appears. Passwords remain visible in saved scenarios, Redis's replies, the output of
 // up --fixture, and the live output of your own command.
@@ -84,6 +101,12 @@
 // If a node listens on all addresses, the diagram labels it 127.0.0.1. Findings use the address that the other nodes dial.
 //
 // watch measures a failover's duration only to about a second. In a group of 60 nodes, a finding can take a minute to appear.
+//
+// # On macOS
+//
+// We test the code for macOS on Linux, with one loopback address and a Mac's limit on socket paths. redislab programs
+// appends a line to each copy of the server. That line is outside the signed bytes, so the copies should run, but
+// codesign can't sign them again.
 //
 // # In a container
 //
