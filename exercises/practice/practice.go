@@ -163,6 +163,7 @@ func latestSources() map[string]string {
 			files[e.Name()] = read(path.Join(dir, e.Name()))
 		}
 	}
+	delete(files, "sample_test.go")
 	return files
 }
 

@@ -56,6 +56,14 @@ func TestLinksNameSectionsOfTheDocuments(t *testing.T) {
 	}
 }
 
+func TestLearnersGetWholeSweeps(t *testing.T) {
+	for name, text := range practice.Files() {
+		if strings.Contains(text, "sweepOptions =") {
+			t.Errorf("the learner's %s narrows the sweeps", name)
+		}
+	}
+}
+
 func TestShopKnowsNothingOfTheLab(t *testing.T) {
 	for name, text := range practice.Files() {
 		if !strings.HasSuffix(name, "_test.go") && strings.Contains(text, `"redislab/`) {

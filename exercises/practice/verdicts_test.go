@@ -70,7 +70,6 @@ func forEachExercise(attemptAt func(practice.Exercise) attempt) (attempts []atte
 }
 
 func TestStartersFail(t *testing.T) {
-	testset.All.Only(t)
 	checkVerdicts(t, "sim", forEachExercise(starter))
 }
 

@@ -37,6 +37,9 @@ func withLab(t *testing.T, topology lab.Topology, test func(t *testing.T, l *lab
 
 func isOnRealRedis() bool { return os.Getenv("REDISLAB_BACKEND") == "redis" }
 
+// sweepOptions go to every sweep. For example, sweep.KeepGoing() would show all cases that fail.
+var sweepOptions []sweep.Option
+
 // sweepLab runs a test once for each fault at each command of its operation, until one case fails.
 func sweepLab(t *testing.T, topology lab.Topology, test sweep.Body) {
 	t.Helper()
@@ -45,7 +48,7 @@ func sweepLab(t *testing.T, topology lab.Topology, test sweep.Body) {
 	case isOnRealRedis():
 		t.Log("not swept: in real time, a sweep would take minutes")
 	default:
-		t.Run("sweep", func(t *testing.T) { inproc.Sweep(t, topology, test) })
+		t.Run("sweep", func(t *testing.T) { inproc.Sweep(t, topology, test, sweepOptions...) })
 	}
 }
 

@@ -1,0 +1,16 @@
+package shop
+
+import (
+	"testing"
+
+	"redislab/lab/sweep"
+	"redislab/node/testset"
+)
+
+// TestMain gives make test one fault for each sweep. Learners don't get this file, so their sweeps have all faults.
+func TestMain(m *testing.M) {
+	if !testset.All.Runs() {
+		sweepOptions = []sweep.Option{sweep.Only(sweep.LoseReply)}
+	}
+	m.Run()
+}
