@@ -193,7 +193,7 @@ func backendTable(t *testing.T) (string, error) {
 		{lab.CanPause, "freeze a node"},
 		{lab.CanRecord, "record the traffic between nodes"},
 		{lab.CanEvents, "get events directly from nodes instead of from their logs"},
-		{lab.CanAnswer, "inject error replies, slow replies and dropped connections"},
+		{lab.CanAnswer, "inject error replies and slow replies"},
 		{lab.CanClock, "pause, step and speed up the clock"},
 		{lab.CanSim, "skip waits by simulating time"},
 	} {
