@@ -11,7 +11,7 @@ import (
 // PathID is the ID of the first path, which is shown and named like a chapter.
 const PathID = "first-path"
 
-// TourID is the ID of the story on six nodes, which is the cluster's part of the path.
+// TourID is the ID of the tour of six nodes, which is the cluster's part of the path.
 const TourID = cluster.TourID
 
 // Path returns the first path: a sequence for people who know Redis, but not what happens when it fails. It goes through the four topologies

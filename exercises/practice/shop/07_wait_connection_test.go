@@ -24,6 +24,7 @@ func TestWaitConnection(t *testing.T) {
 		return err
 	}
 	withLab(t, lab.OneToMany(2), func(t *testing.T, l *lab.Lab) {
+		awaitBothReplicas(t, l)
 		ctx, shared := t.Context(), busySharedClient(t, labEnv(t, l, "client-shop"))
 		orders := NewOrders(shared)
 		noError(t, "Place with healthy replicas", orders.Place(ctx, "1"))

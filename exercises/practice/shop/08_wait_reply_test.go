@@ -20,6 +20,7 @@ func TestWaitReply(t *testing.T) {
 		return got
 	}
 	withLab(t, lab.OneToMany(2), func(t *testing.T, l *lab.Lab) {
+		awaitBothReplicas(t, l)
 		env, master, id := labEnv(t, l, "client-shop"), l.Master(t), 0
 		conns := spyOnConnections(&env)
 		refunds := OpenRefunds(env)

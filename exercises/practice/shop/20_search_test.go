@@ -23,6 +23,7 @@ func TestSearch(t *testing.T) {
 	// The search has one instance of the shop, so it can't find what follows.
 	for _, replica := range []string{"node-2", "node-3"} {
 		withLab(t, sentinelLab(), func(t *testing.T, l *lab.Lab) {
+			awaitBothReplicas(t, l)
 			a, b := OpenCheckout(labEnv(t, l, "client-a")), OpenCheckout(labEnv(t, l, "client-b"))
 			noError(t, "Buy", b.Buy(t.Context(), "6"))
 			l.Cut("node-1", replica, lab.ReplicationLink)

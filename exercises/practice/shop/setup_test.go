@@ -166,6 +166,19 @@ func killAndReplaceMaster(t *testing.T, l *lab.Lab) (old *lab.Node) {
 	return old
 }
 
+// awaitBothReplicas waits until writes reach them. After a first sync, real Redis may hold writes back for a second.
+func awaitBothReplicas(t *testing.T, l *lab.Lab) {
+	t.Helper()
+	master := l.Master(t).Client()
+	worksWithin(t, time.Minute, "replication", func() error {
+		pipe := master.Pipeline()
+		pipe.Publish(t.Context(), "warm-up", "")
+		pipe.Do(t.Context(), "WAIT", 2, 0)
+		_, err := pipe.Exec(t.Context())
+		return err
+	})
+}
+
 // sentinelInUse returns the sentinel that the shop listens to, or else the first one.
 func sentinelInUse(t *testing.T, l *lab.Lab) *lab.Node {
 	for _, sentinel := range l.Sentinels() {
