@@ -81,7 +81,7 @@ func messagesOf(stream client.EventsResult) iter.Seq[events.Message] {
 				if !yield(e) {
 					return
 				}
-			case <-stream.Err:
+			case <-stream.Err: //nolint:errcheck // callers do without the rest, whatever the cause
 				return
 			}
 		}

@@ -43,7 +43,7 @@ func newRun(
 		stop()
 		select { // or the client's goroutine would wait for a reader
 		case <-end.Result:
-		case <-end.Error:
+		case <-end.Error: //nolint:errcheck // stop has caused it
 		}
 		return nil, fmt.Errorf("starting a container: %w", err)
 	}

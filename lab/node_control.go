@@ -269,7 +269,8 @@ func (n *Node) setPaused(verb string, state NodeState, event string, do func(Ins
 
 func (n *Node) notePaused(verb string, state NodeState, event string) {
 	n.process.SetPaused(state == StatePaused)
-	n.lab.publishEvent(n.spec.ID, event, say.Textf("%s %s", "%s %s", n.spec.ID, say.Text{En: verb + "d", Zh: state.In(say.Zh)}), nil)
+	done := say.Text{En: verb + "d", Zh: state.In(say.Zh)}
+	n.lab.publishEvent(n.spec.ID, event, say.Textf("%s %s", "%s %s", n.spec.ID, done), nil)
 }
 
 // saveTimeout is how long a node may take to save its data when a lab with a reused folder closes.
