@@ -272,7 +272,8 @@ func (s *slotMoveTest) checkSettled(when string, owner *lab.Node, nodes ...*lab.
 }
 
 func (s *slotMoveTest) ownerSeenBy(n *lab.Node) string {
-	ranges, err := n.Client().ClusterSlots(s.t.Context()).Result()
+	//lint:ignore SA1019 cluster clients use this command
+	ranges, err := n.Client().ClusterSlots(s.t.Context()).Result() //nolint:staticcheck // as above
 	noError(s.t, "CLUSTER SLOTS", err)
 	for _, r := range ranges {
 		if r.Start <= s.slot && s.slot <= r.End {

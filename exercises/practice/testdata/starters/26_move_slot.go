@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"slices"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -85,13 +86,16 @@ func (m *SlotMover) moveKeys(ctx context.Context, slot int) error {
 
 // ownerID asks the target, which is the first to know that a move has ended.
 func (m *SlotMover) ownerID(ctx context.Context, slot int) (string, error) {
-	ranges, err := m.target.ClusterSlots(ctx).Result()
+	shards, err := m.target.ClusterShards(ctx).Result()
 	if err != nil {
 		return "", err
 	}
-	for _, r := range ranges {
-		if r.Start <= slot && slot <= r.End {
-			return r.Nodes[0].ID, nil
+	hasSlot := func(r redis.SlotRange) bool { return int(r.Start) <= slot && slot <= int(r.End) }
+	for _, shard := range shards {
+		for _, n := range shard.Nodes {
+			if n.Role == "master" && n.Health == "online" && slices.ContainsFunc(shard.Slots, hasSlot) {
+				return n.ID, nil
+			}
 		}
 	}
 	return "", fmt.Errorf("slot %d has no owner", slot)
