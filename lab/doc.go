@@ -9,22 +9,23 @@
 // # What a test needs
 //
 //   - A topology: [Single], [OneToMany], [Sentinel] or [Cluster], with settings ([Set]), a password ([WithPassword]) or TLS ([WithTLS]).
-//   - A running lab: [Run] with a backend from lab/inproc, lab/proc or docker; or inproc.Run and inproc.Simulate, which bring their own.
+//   - A running lab: [Run] with a backend from lab/inproc, lab/proc or docker; or inproc.Run and inproc.Simulate, which choose the backend.
 //   - A node: [Lab.Master], [Lab.MasterOf], [Lab.MustNode].
 //   - A client: your own, [Node.Client], [Lab.NamedClient], [Lab.FailoverClient] or [Lab.ClusterClient].
-//   - A fault: [Node.Kill], [Node.Pause], [Node.Restart], [Lab.Cut], [Lab.Partition], [Lab.Delay], [Lab.Answer] and [Lab.Heal]; or whatever
-//     inproc.Explore finds.
+//   - A fault: [Node.Kill], [Node.Pause], [Node.Restart], [Lab.Cut], [Lab.Partition], [Lab.Delay], [Lab.Answer] and [Lab.Heal].
 //   - A wait: [Lab.WaitReady], [Lab.WaitFailover], [Lab.WaitMasterOf], [Lab.Settle].
 //   - The data: [Node.Get], [Node.Check], [Node.Dump], and [Lab.Ledger] for lost writes.
 //   - Time: [Lab.Advance] and [Lab.SetTime] age all keys at once. [Lab.ControlClock] pauses, steps and speeds up the nodes' clock.
 //
-// The other names are for programs that display a lab, and for backends. Most are aliases for names in packages [view] and [backend].
+// The aliases for names in packages [view] and [backend] mostly serve backends, and programs that display a lab.
 //
 // # Clients
 //
 // The lab closes the clients that it creates. Except for cluster clients, they don't retry, so a test sees every reply. On loopback TCP, any
 // client can dial [Node.Addr]. A client built from [Node.ClientOptions] or [Lab.FailoverOptions], or with [Lab.Dialer], works everywhere,
 // including simulated time. [Lab.NewObserver] records the errors and outages that clients see.
+//
+// With go-redis 9.7, the lab can't warn you that a client in simulated time lacks the lab's dialer.
 //
 // To aim a fault at some clients only, give them names that start with "client-". Your own client gets one from l.Dialer("client-near").
 //
@@ -37,7 +38,7 @@
 // # Faults
 //
 // A link fault names two ends and lasts until [Lab.Heal]. An end is a node's ID, "master" for the current master, "*" for every node, or
-// [ClientEnd]. The error names any unknown end, and wraps [ErrUnsupported] if the backend cannot apply the fault.
+// [ClientEnd]. If the backend cannot apply a fault, the method's error wraps [ErrUnsupported].
 //
 //	l.Cut("node-1", "node-2", lab.ReplicationLink) // only this class of link
 //	l.Cut("master", lab.ClientEnd)                 // from all clients
@@ -49,12 +50,11 @@
 // get the data from their master.
 //
 // The nodes of a [Cluster] know each other from the start. With [Topology.Unassembled] they don't, and you join them by hand or with
-// [Lab.CreateCluster]. [Topology.Planned] picks masters and replicas by host, as redis-cli --cluster create does. [Lab.MoveSlots] reshards,
+// [Lab.CreateCluster]. [Topology.Planned] picks masters and replicas by host, as redis-cli --cluster create does. [Lab.MoveSlots] reshards.
 // [Lab.HearMessages] decodes what nodes send each other.
 // [Lab.RecordBus] records the cluster bus, and [Lab.View] shows who owns which slots and what each node believes.
 //
-// As in real Redis, a new cluster lists its replicas as "loading", so clients read only from the masters. To read from
-// replicas, write to each master, wait until no node's CLUSTER SHARDS says "loading", and then create your client.
+// A new cluster lists its replicas as "loading", so clients read only from the masters. README.md says how to wait.
 //
 // # Going back
 //
@@ -65,7 +65,7 @@
 //   - [Lab.Checkpoint] and [ReadCheckpoint] keep the nodes and the faults as JSON. TTLs run meanwhile.
 //   - [Lab.Export] and [Import] keep only the nodes' states and files, after a SAVE.
 //
-// No moment has the clock's speed, or the commands of [Lab.Handle].
+// A moment doesn't keep the clock's speed, or the commands of [Lab.Handle].
 //
 // # Afterwards
 //
@@ -73,8 +73,9 @@
 // [Elections] and [Lab.WhyNoElection]. [view.View.Suspects] separates masters that are really lost from those that are only suspected. The
 // log of a failed test shows what happened (see [Run]), and says if an [Overload] may be the cause.
 //
-// A closed lab leaves nothing behind. If its process is killed, folders may remain, and on Linux processes too; the next lab to start removes
-// them (see [Owner]). Run closes the lab in a test cleanup. To check for leaked goroutines, call t.Cleanup(func() { goleak.VerifyNone(t) })
+// Closing a lab deletes its files, unless you gave [Dir]. After a killed process, the next lab deletes the leftover folders and, on Linux,
+// ends leftover nodes (see [Owner]).
+// Run closes the lab in a test cleanup. To check for leaked goroutines, call t.Cleanup(func() { goleak.VerifyNone(t) })
 // before Run, or use goleak.VerifyTestMain.
 //
 // # Compatibility
