@@ -22,6 +22,7 @@
 //
 //   - A paste can mix nodes. It can be reversed, wrapped, redacted, coloured, Markdown, UTF-16 or gzip.
 //   - A pasted reply to CONFIG GET or SENTINEL MYID needs its prompt. Prompts are never quoted in a report.
+//   - In the JSON report of an excerpt, the field excerpt is true, and the summary keeps all its fields.
 //   - Sources belong to one node if they share an ID, address, log prefix, process or file name. A log doesn't contain
 //     its server's address, so the node is listed twice if nothing else reveals it.
 //   - A restarted node doesn't log its peers. They are known only from collect, sentinel.conf or nodes.conf.

@@ -18,12 +18,15 @@
 //     Variables come from .env, or else .env.example.
 //   - A container's shell script is interpreted, not run. It is refused if it leaves the supported subset, or if its
 //     result would depend on the run. Containers may read 64 MB, in 5,000 commands of up to 1 MB each.
+//     A test compares the subset with real dash, bash and GNU sed, but not with Alpine's BusyBox.
+//   - A configuration file with unbalanced quotes or a byte order mark can't pass, because Redis would refuse to start.
 //   - Deployment files can expand to at most 8 MB, 50,000 YAML values and 100 levels.
 //   - An image named redislab-node or redislab-redis is taken as the lab's own, and its Dockerfile isn't read.
 //   - Without its --cluster create command, a cluster's verdict is "can't tell".
 //   - On a swarm, a service's name is a virtual IP address, unless endpoint_mode is dnsrr.
 //   - Helm: values get Helm's types, so an unquoted yes is true. For a subchart, add the parent's Chart.yaml and values.yaml.
 //     Only those of Argo CD are built in.
+//     As in Helm, a key with dots in a values file doesn't set a nested value.
 //   - A key that isn't modelled is named in the report. Only the failures that it could affect become "can't tell".
 //   - The parser of the lab's server checks each whole configuration, but not modules and included files. A directive that only a
 //     later release might know gives "can't tell".
