@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"io"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -15,7 +16,7 @@ const rootHelp = `Redis Lab teaches replication, Sentinel and Cluster on live no
 Run it without arguments for the start screen, or name a lesson to open it.
 Of the commands, only demo, tour and play need a terminal.`
 
-// addCommands adds the commands in groups, which the help lists in this order.
+// addCommands adds the commands in groups. The help lists the groups in this order.
 func addCommands(root *cobra.Command, s *settings) {
 	addGroup(root, "learn", "Learn:",
 		tourCommand(s), demoCommand(s), playCommand(s), practiceCommand(s), listCommand(s))
@@ -38,16 +39,20 @@ func addGroup(root *cobra.Command, id, title string, commands ...*cobra.Command)
 	}
 }
 
-// These settings of cobra are global and have no lock, so Command can't make them.
-func init() {
-	cobra.EnableCommandSorting = false
-	cobra.AddTemplateFunc("blankBoolValues", blankBoolValues)
-}
-
 // hideBoolValues makes the help of root and all its commands show a boolean flag by its name alone.
 func hideBoolValues(root *cobra.Command) {
-	template := strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages", ".FlagUsages | blankBoolValues")
-	root.SetUsageTemplate(template)
+	printUsage := root.UsageFunc()
+	root.SetUsageFunc(func(cmd *cobra.Command) error {
+		var usage strings.Builder
+		out := cmd.OutOrStderr()
+		cmd.SetOut(&usage)
+		defer cmd.SetOut(out)
+		if err := printUsage(cmd); err != nil {
+			return err
+		}
+		_, err := io.WriteString(out, blankBoolValues(usage.String()))
+		return err
+	})
 }
 
 // blankBoolValues replaces what pflag appends to each boolean flag with spaces, which keeps the columns aligned.

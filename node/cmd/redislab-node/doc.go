@@ -37,7 +37,9 @@
 //   - In Lua, pairs and cjson.encode visit named fields in insertion order, and memory figures are estimates.
 //   - DEBUG LISTPACK and QUICKLIST print to the log. MALLCTL, MALLCTL-STR and STRUCTSIZE are refused, because there is no jemalloc and no C.
 //
-// The Lua debugger works: "redis-cli --ldb --eval script.lua key , argument" debugs a script on a copy of the data. --ldb-sync-mode uses the
+// The Lua debugger works with Redis's own client:
+// "redis-cli --ldb --eval script.lua key , argument" debugs a script on a copy of the data.
+// --ldb-sync-mode uses the
 // live data, and blocks all other clients.
 //
 // In redis-cli --cluster:
