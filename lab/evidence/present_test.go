@@ -155,6 +155,7 @@ func aboutNow(r *evidence.Report) []string {
 }
 
 func TestLogsAndFilesDontChangeThePresent(t *testing.T) {
+	testset.All.Only(t)
 	for i, d := range sampleOfRecordings(t) {
 		if !d.AreAllAsked {
 			continue
@@ -203,6 +204,7 @@ func TestCutRepliesAreNotJudged(t *testing.T) {
 }
 
 func TestAMissingReplyNeverClears(t *testing.T) {
+	testset.All.Only(t)
 	for _, d := range sampleOfRecordings(t) {
 		if explain(t, d.replies).Verdict == verdict.Passed {
 			continue

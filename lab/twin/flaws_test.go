@@ -62,6 +62,7 @@ func summary(r *twin.Report) string {
 }
 
 func TestTwinHasTheFlaws(t *testing.T) {
+	testset.All.Only(t)
 	const (
 		login, watch = "requirepass hunter2\nmasterauth hunter2\n", "sentinel auth-pass shop hunter2\n"
 		users        = "user default off\nuser ops on >hunter2 ~* &* +@all%s\nmasteruser ops\nmasterauth hunter2\n"
@@ -124,6 +125,7 @@ func TestTwinHasTheFlaws(t *testing.T) {
 }
 
 func TestANodeLeftBehindRulesOutAPass(t *testing.T) {
+	testset.All.Only(t)
 	sentinels := testset.Variants(1, []int{4, 5, 6})
 	input := sentinelFiles([]int{2, 3}, sentinels, len(sentinels)/2+1, "appendonly yes\nrequirepass a\n")
 	for i := range 2 {
@@ -138,6 +140,7 @@ func TestANodeLeftBehindRulesOutAPass(t *testing.T) {
 }
 
 func TestSizeSlowsARestart(t *testing.T) {
+	testset.All.Only(t)
 	input := sentinelFiles([]int{2}, nil, 0, "repl-diskless-sync-delay 9\n").withInfo("used_memory:5000000000", "master_link_status:up")
 	r := try(t, input, twin.Plan{Changes: []string{"hz=10"}, Limits: twin.Limits{MaxOutage: new(10 * time.Second)}})
 	f, _ := r.Find(twin.Failure{Kind: twin.Restart, Target: "redis-0"})
@@ -220,6 +223,7 @@ func TestALimitIsKeptInTheWorstCase(t *testing.T) {
 }
 
 func TestATwinThatDiffersReportsNoOutcome(t *testing.T) {
+	testset.All.Only(t)
 	input := pair("", "", "").withInfo("redis_version:8.0.1", "master_link_status:up redis_version:7.0.15")
 	r := try(t, input, twin.Plan{})
 	got := summary(r)

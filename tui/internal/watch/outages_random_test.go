@@ -20,6 +20,7 @@ import (
 const maxDelay = 5 * time.Second
 
 func TestOutagesUnderRandomFaults(t *testing.T) {
+	testset.All.Only(t)
 	topologies := map[string]lab.Topology{
 		"single":      lab.Single(),
 		"one-to-one":  lab.OneToOne(),

@@ -65,6 +65,7 @@ var restartStories = []restartStory{
 }
 
 func TestWipesUnderRandomRestarts(t *testing.T) {
+	testset.All.Only(t)
 	topologies := []struct {
 		name     string
 		topology lab.Topology
