@@ -70,13 +70,15 @@ func moverGoesOnAfterNokey(t *testing.T, l *lab.Lab) {
 		return true
 	})
 	mover := OpenSlotMover(env, s.source.Addr(), s.target.Addr())
-	if s.call(mover, longestWait()) != nil {
-		noError(t, "a second Move", s.call(mover, longestWait()))
+	err := s.call(mover, longestWait())
+	if err != nil {
+		err = s.call(mover, longestWait())
 	}
 	got, want := len(s.target.Keys()), 150-int(expired.Load())
 	if got != want {
 		t.Fatalf("after one batch has expired, %d of the other %d keys have arrived", got, want)
 	}
+	noError(t, "a second Move", err)
 }
 
 func moverLeavesOtherSlotsAlone(t *testing.T, l *lab.Lab) {
