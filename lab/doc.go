@@ -9,13 +9,16 @@
 // # What a test needs
 //
 //   - A topology: [Single], [OneToMany], [Sentinel] or [Cluster], with settings ([Set]), a password ([WithPassword]) or TLS ([WithTLS]).
-//   - A running lab: [Run] with a backend from lab/inproc, lab/proc or docker; or inproc.Run and inproc.Simulate, which choose the backend.
+//   - A running lab: [Run] with a backend from lab/inproc, lab/proc or docker; or inproc.Run and inproc.Simulate, which
+//     choose the backend.
 //   - A node: [Lab.Master], [Lab.MasterOf], [Lab.MustNode].
 //   - A client: your own, [Node.Client], [Lab.NamedClient], [Lab.FailoverClient] or [Lab.ClusterClient].
-//   - A fault: [Node.Kill], [Node.Pause], [Node.Restart], [Lab.Cut], [Lab.Partition], [Lab.Delay], [Lab.Answer] and [Lab.Heal].
+//   - A fault: [Node.Kill], [Node.Pause], [Node.Restart], [Lab.Cut], [Lab.Partition], [Lab.Delay], [Lab.Answer] and
+//     [Lab.Heal].
 //   - A wait: [Lab.WaitReady], [Lab.WaitFailover], [Lab.WaitMasterOf], [Lab.Settle].
 //   - The data: [Node.Get], [Node.Check], [Node.Dump], and [Lab.Ledger] for lost writes.
-//   - Time: [Lab.Advance] and [Lab.SetTime] age all keys at once. [Lab.ControlClock] pauses, steps and speeds up the nodes' clock.
+//   - Time: [Lab.Advance] and [Lab.SetTime] age all keys at once. [Lab.ControlClock] pauses, steps and speeds up the
+//     nodes' clock.
 //
 // The aliases for names in packages [view] and [backend] mostly serve backends, and programs that display a lab.
 //
@@ -50,9 +53,9 @@
 // get the data from their master.
 //
 // The nodes of a [Cluster] know each other from the start. With [Topology.Unassembled] they don't, and you join them by hand or with
-// [Lab.CreateCluster]. [Topology.Planned] picks masters and replicas by host, as redis-cli --cluster create does. [Lab.MoveSlots] reshards.
-// [Lab.HearMessages] decodes what nodes send each other.
-// [Lab.RecordBus] records the cluster bus, and [Lab.View] shows who owns which slots and what each node believes.
+// [Lab.CreateCluster]. [Topology.Planned] picks masters and replicas by host, as redis-cli --cluster create does.
+// [Lab.MoveSlots] reshards. [Lab.HearMessages] decodes what nodes send each other. [Lab.RecordBus] records the cluster
+// bus, and [Lab.View] shows who owns which slots and what each node believes.
 //
 // A new cluster lists its replicas as "loading", so clients read only from the masters. README.md says how to wait.
 //
@@ -73,10 +76,9 @@
 // [Elections] and [Lab.WhyNoElection]. [view.View.Suspects] separates masters that are really lost from those that are only suspected. The
 // log of a failed test shows what happened (see [Run]), and says if an [Overload] may be the cause.
 //
-// Closing a lab deletes its files, unless you gave [Dir]. After a killed process, the next lab deletes the leftover folders and, on Linux,
-// ends leftover nodes (see [Owner]).
-// Run closes the lab in a test cleanup. To check for leaked goroutines, call t.Cleanup(func() { goleak.VerifyNone(t) })
-// before Run, or use goleak.VerifyTestMain.
+// Closing a lab deletes its files, unless you gave [Dir]. After a killed process, the next lab deletes the leftover
+// folders and, on Linux, ends leftover nodes (see [Owner]). Run closes the lab in a test cleanup. To check for leaked
+// goroutines, call t.Cleanup(func() { goleak.VerifyNone(t) }) before Run, or use goleak.VerifyTestMain.
 //
 // # Compatibility
 //
