@@ -260,6 +260,24 @@ func TestMasterThatCollectCantReach(t *testing.T) {
 	}
 }
 
+func TestSentinelThatCollectCantReach(t *testing.T) {
+	for flags, want := range map[string]string{
+		"sentinel":                     "not-collected?",
+		"sentinel,disconnected":        "not-collected?",
+		"s_down,sentinel,disconnected": "dead-sentinels latent",
+	} {
+		input := with(healthy().files(), "prod/missing.txt", "# 10.0.0.9:26379: cannot connect: connection refused")
+		delete(input, "prod/10.0.0.9:26379.txt")
+		const peer = "name <c> ip 10.0.0.9 port 26379 runid <c> flags "
+		for name, text := range input {
+			input[name] = strings.ReplaceAll(text, reply(peer+"sentinel"), reply(peer+flags))
+		}
+		if got := tenses(explain(t, input)); got != want {
+			t.Errorf("with the flags %s: got %q, want %q", flags, got, want)
+		}
+	}
+}
+
 func TestAdviceFitsTheInput(t *testing.T) {
 	const full = "used_memory:2000\nmaxmemory:1000\nmaxmemory_policy:noeviction\n"
 	const readOnly = "READONLY You can't write against a read only replica."

@@ -294,16 +294,36 @@ func unansweredNodes(st *state.State) (all []match) {
 		case u.Cause == state.NoAddress:
 			m.detail = say.Textf("Its name doesn't resolve where collect ran, which is usual for a container.",
 				"它的名称在运行 collect 的机器上无法解析，这对容器来说很常见。")
-		case u.IsSilent():
+		case u.IsSilent() && s.Down == "":
 			m.detail = say.Textf("Other nodes are connected to it, so it may just have frozen, "+
 				"or clients may not reach that address either.",
 				"其他节点与它仍有连接：它可能刚刚卡住，也可能客户端同样连不上这个地址。")
 		}
-		if s.Reply == nil && !isFinding && (s.Down == "" && st.ByKey[addr] != nil || !u.IsSilent()) {
+		isDown := u.IsSilent() && countsAsDown(st, st.ByKey[addr])
+		if s.Reply == nil && !isFinding && !isDown {
 			all = append(all, m)
 		}
 	}
 	return all
+}
+
+// countsAsDown reports whether other rules treat a silent node as down. The rules about votes count a sentinel as
+// down only once a peer says so, which takes down-after-milliseconds.
+func countsAsDown(st *state.State, n *state.Node) bool {
+	if n == nil {
+		return true
+	}
+	if !n.IsSentinel {
+		return n.Now().Down != ""
+	}
+	for _, s := range st.Sources {
+		for _, peer := range s.Instances {
+			if st.ByKey[peer.Addr()] == n && peer.HasFlag("s_down") {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // unreachableRedirects finds the addresses that a cluster or a sentinel gives to clients, if their servers have
