@@ -40,6 +40,8 @@ export GOFLAGS := '-gcflags=all=-dwarf=false -c=1 -l' $(foreach p,$(HOT),'-gcfla
 endif
 # The compiler and most tests are short-lived, and need not collect garbage often.
 FEWER_COLLECTIONS = GOGC=200
+# The cores are busy with other packages, so a second thread for a compiler's garbage collector only costs CPU time.
+ONE_THREAD_EACH = -toolexec 'env GOMAXPROCS=1'
 # Linux takes freed memory back only when it needs it, so the next test gets that memory without page faults.
 KEEP_PAGES = GODEBUG=madvdontneed=0,$(GODEBUG)
 
@@ -48,7 +50,7 @@ KEEP_PAGES = GODEBUG=madvdontneed=0,$(GODEBUG)
 TESTLIMITS = -p 5 -timeout 40m -vet=off
 # The tests of make test seldom wait. On two cores, five packages at once only take turns, which costs a tenth more CPU time than three.
 FEWER_PACKAGES = $(if $(filter 1 2,$(shell getconf _NPROCESSORS_ONLN 2>/dev/null)),-p 3)
-TEST = $(FEWER_COLLECTIONS) $(GO) test $(TESTLIMITS)
+TEST = $(FEWER_COLLECTIONS) $(GO) test $(ONE_THREAD_EACH) $(TESTLIMITS)
 GOTESTSUM = $(FEWER_COLLECTIONS) GO='$(GO)' .ci/gotestsum
 
 # Flags of go test, and of the program that `make lab` or `make bench` runs: make lab ARGS='--lang zh'
@@ -112,7 +114,7 @@ ifeq ($(DOCUMENT),)
 endif
 
 # `go doc ./node/testset` says how a test names its set.
-test: ## run the tests that need only Go, with every lesson in simulated time (PKG=./lab TESTFLAGS=-v)
+test: ## run the tests that need only Go, with the lessons in simulated time (PKG=./lab TESTFLAGS=-v)
 	REDISLAB_TESTS= $(KEEP_PAGES) $(TEST) $(FEWER_PACKAGES) $(TESTED) $(TESTFLAGS)
 
 test-all: ## also the long tests, and those with real Redis, Chromium and Docker
@@ -186,7 +188,7 @@ mutants: ## run every fuzz target on damaged copies of the inputs it begins with
 	REDISLAB_TESTS=all $(GO) test -run '^Fuzz' -timeout 0 -v $(sort $(dir $(shell grep -rl --include='*_test.go' 'mutate[.]Fuzz' $(CODE) | sed 's|^|./|'))) -args -mutants $(MUTANTS)
 
 program: # bin/redislab alone
-	@CGO_ENABLED=0 $(FEWER_COLLECTIONS) GO='$(GO)' .ci/build-program ./tui/redislab -ldflags '$(LDFLAGS)' -o bin/redislab
+	@CGO_ENABLED=0 $(FEWER_COLLECTIONS) GO='$(GO)' .ci/build-program ./tui/redislab $(ONE_THREAD_EACH) -ldflags '$(LDFLAGS)' -o bin/redislab
 
 build: program ## build bin/redislab, bin/redislab-node, and for containers bin/redislab-relay
 	@CGO_ENABLED=0 $(FEWER_COLLECTIONS) $(GO) build -ldflags '$(LDFLAGS)' -o bin/redislab-node ./node/cmd/redislab-node
