@@ -11,12 +11,18 @@ import (
 
 func TestMain(m *testing.M) { lessontest.Main(m) }
 
-// TestDocuments takes the lessons of each document, in its order.
-func TestDocuments(t *testing.T) {
+// skipRepetition skips a test that would only repeat the chapters' tests, unless somebody reads its output.
+func skipRepetition(t *testing.T) {
+	t.Helper()
 	isRead := testing.Verbose() && !testset.All.Runs() // make test-all is always verbose
 	if !isRead && suite.IsSimulated() {
 		t.Skip("the chapters' tests take the same lessons: add -v to read them by document")
 	}
+}
+
+// TestDocuments takes the lessons of each document, in its order.
+func TestDocuments(t *testing.T) {
+	skipRepetition(t)
 	for _, d := range walkthrough.Documents() {
 		t.Run(d.ID, func(t *testing.T) { lessontest.Run(t, d.Lessons()) })
 	}
@@ -24,6 +30,9 @@ func TestDocuments(t *testing.T) {
 
 // TestMainRoutes plays the steps that the screen shows.
 func TestMainRoutes(t *testing.T) {
+	if !testset.All.Runs() {
+		skipRepetition(t)
+	}
 	for _, d := range walkthrough.Routes() {
 		t.Run(d.ID, func(t *testing.T) { lessontest.Run(t, d.Lessons()) })
 	}

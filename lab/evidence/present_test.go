@@ -87,7 +87,11 @@ func merged(parts ...files) files {
 }
 
 func TestRecordedDeployments(t *testing.T) {
-	for _, d := range loadRecordings(t) {
+	stride := testset.Count(5, 1)
+	for i, d := range loadRecordings(t) {
+		if i%stride != 0 {
+			continue
+		}
 		r := explainWith(t, evidence.Input{Checker: new(inproc.Backend)}, merged(d.replies, d.logs, d.confs))
 		if (r.Verdict == verdict.Passed) != d.IsHealthy {
 			t.Errorf("%s: %v with %q, want a pass: %t", d.name, r.Verdict, tenses(r), d.IsHealthy)

@@ -74,7 +74,7 @@ func wait(ctx context.Context, d time.Duration) {
 }
 
 func TestDrillNamesTheOneActivityThatEnds(t *testing.T) {
-	for _, w := range testset.Variants(3, workloads()) {
+	for _, w := range testset.Variants(1, workloads()) {
 		t.Run(w.name, func(t *testing.T) {
 			rows, err := drill(t, lab.Single(), explore.Drill{}, w.on(""))
 			if len(rows) != 6 || slices.ContainsFunc(rows, func(r explore.DrillRow) bool { return r.Verdict != verdict.Passed }) {

@@ -96,6 +96,7 @@ func TestSimulatedMinutes(t *testing.T) {
 
 // The same as TestSimulatedMinutes, but on loopback TCP, where the test steps the lab's clock.
 func TestSteppedMinutes(t *testing.T) {
+	testset.All.Only(t)
 	l := inproc.Run(t, lab.OneToOne())
 	c, ok := l.ControlClock()
 	if !ok {

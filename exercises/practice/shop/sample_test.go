@@ -12,5 +12,6 @@ func TestMain(m *testing.M) {
 	if !testset.All.Runs() {
 		sweepOptions = []sweep.Option{sweep.Only(sweep.LoseReply)}
 	}
+	testset.OneThread()
 	m.Run()
 }

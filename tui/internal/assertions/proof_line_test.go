@@ -8,6 +8,7 @@ import (
 	"redislab/exercises/documents"
 	"redislab/exercises/kit"
 	"redislab/lab/inproc"
+	"redislab/node/testset"
 	"redislab/tui/golden"
 	"redislab/tui/internal/assertions"
 )
@@ -43,7 +44,8 @@ func TestOneLineProvesTheWholeSentence(t *testing.T) {
 		"documents/cluster-messages": {`node-1,2,3,4,5 .*cluster_known_nodes:5`},
 	}
 	for _, ex := range documents.Lessons() {
-		if wants[ex.ID] == nil {
+		isTooLong := ex.ID == documents.ResizeID && !testset.All.Runs()
+		if wants[ex.ID] == nil || isTooLong {
 			continue
 		}
 		inproc.Bubble(t, func(t *testing.T) {

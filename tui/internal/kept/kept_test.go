@@ -203,7 +203,7 @@ func TestThePlaygroundWritesToEachFinishedLab(t *testing.T) {
 		documents.ArrangeID:          {"heal", "wait 30s"},
 		documents.OperateID:          {"restart {val:first-victim} {val:second-victim}", "wait 30s"},
 	}
-	for _, h := range kept.In(t.TempDir(), "inproc").All() {
+	for _, h := range testset.Variants(4, kept.In(t.TempDir(), "inproc").All()) {
 		t.Run(h.Lesson.ID, func(t *testing.T) {
 			if h.Lesson.ID == documents.ResizeID {
 				testset.Release.Only(t)

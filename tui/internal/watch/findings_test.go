@@ -17,6 +17,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/collect"
 	"redislab/lab/inproc"
+	"redislab/node/testset"
 	"redislab/tui/internal/watch"
 )
 
@@ -111,6 +112,7 @@ func TestStoppingAllProcessesRaisesNoQuestion(t *testing.T) {
 }
 
 func TestReshardLosesNoMilestone(t *testing.T) {
+	testset.All.Only(t)
 	inproc.Simulate(t, lab.Cluster(3, 1), func(t *testing.T, l *lab.Lab) {
 		w := watchByName(t, l, watch.Options{}, "node-1")
 		w.reports("milestone slots-served")
@@ -241,7 +243,7 @@ func TestHealthyOperationsLoseNoMilestone(t *testing.T) {
 			w := watchByName(t, l, watch.Options{}, "node-1")
 			w.reports("milestone in-sync")
 			random := rand.New(rand.NewPCG(uint64(seed), 0))
-			for range 20 {
+			for range testset.Count(5, 20) {
 				id, command := fmt.Sprint("node-", 1+random.IntN(3)), operations[random.IntN(len(operations))]
 				w.send(id, command...)
 				if got := w.changesIn(2*time.Second, "lost", "problem"); len(got) > 0 {
