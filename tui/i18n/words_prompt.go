@@ -119,8 +119,8 @@ var (
 // The nodes' messages in a playground.
 var (
 	MessagesKeyLabel = text("messages between the nodes", "节点间的消息")
-	MessagesShown    = text("From now on, the nodes' messages appear here. Heartbeats and loads are only counted.",
-		"从现在起，这里会显示节点间的消息。心跳和持续的写入只计数。")
+	MessagesShown    = text("From now on, the nodes' messages appear here. Most routine ones are only counted.",
+		"从现在起，这里会显示节点间的消息。心跳和持续的写入大多只计数。")
 	MessagesHidden = text("The nodes' messages are hidden again.", "已隐藏节点间的消息。")
 	MessageCounts  = text("heartbeats %d · not listed %d", "心跳 %d · 未列出 %d")
 )

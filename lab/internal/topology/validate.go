@@ -60,7 +60,8 @@ func validateNode(s backend.NodeSpec) []error {
 	errs.addIf(s.Port < 0 || s.Port > 65535, "node %q: port %d is not between 0 (any free one) and 65535", s.ID, s.Port)
 	for _, d := range s.Directives {
 		errs.addIf(d.Name == "" || strings.ContainsAny(d.Name+d.Value, "\r\n\x00"), "node %q: directive %q %q has no name, or a line break in it", s.ID, d.Name, d.Value)
-		errs.addIf(slices.Contains(reservedDirectives(), strings.ToLower(d.Name)), "node %q: the lab sets %q itself: use the fields of NodeSpec", s.ID, d.Name)
+		errs.addIf(slices.Contains(reservedDirectives(), strings.ToLower(d.Name)),
+			"node %q: the lab sets %q itself: leave it out, or in Go use the fields of NodeSpec", s.ID, d.Name)
 	}
 	return errs
 }
