@@ -29,7 +29,7 @@ type commandParser func(args []string) (commandFunc, error)
 // ParseCommand parses a line. Its error lists the commands that exist, or shows the usage of the one that was meant.
 func ParseCommand(line string) (Command, error) {
 	if IsProgramLine(line) {
-		return parsePrograms(line, nil)
+		return parsePrograms(line)
 	}
 	words := strings.Fields(strings.TrimSuffix(line, backgroundMark))
 	if len(words) == 0 {

@@ -76,13 +76,17 @@ func CutGrep(line string) (command string, filter func(reply string) string, err
 // Shell returns what runs the lab's [Programs]. A console can ask it for the Completions of a line, and for the lab's Equivalent command.
 func (l *Lab) Shell() *program.Shell { return program.NewShell(programHost{l}, l.dir) }
 
-// parsePrograms parses a line for which IsProgramLine is true. For onFailure, which may be nil, see [program.Terminal].
-func parsePrograms(line string, onFailure func(reason string)) (Command, error) {
+// onFailureKey is the context key for the OnFailure of a [program.Terminal].
+type onFailureKey struct{}
+
+// parsePrograms parses a line for which IsProgramLine is true.
+func parsePrograms(line string) (Command, error) {
 	calls, err := cmdline.Parse(line)
 	return Command{readOnly: true, run: func(ctx context.Context, l *Lab) (string, error) { // each call records itself
 		ctx, cancel := l.life.UntilClosed(ctx)
 		defer cancel()
 		t, _ := ctx.Value(terminalKey{}).(Terminal)
+		onFailure, _ := ctx.Value(onFailureKey{}).(func(reason string))
 		home, err := l.FindNode(ctx, cmp.Or(append([]string{t.Node}, l.nodeIDs()...)...))
 		if err != nil {
 			return "", err

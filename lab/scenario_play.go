@@ -250,12 +250,15 @@ func (p scenarioPlayer) noteRefusal(r Refusal) {
 }
 
 // playAtLab runs a line for the lab. If it sends a fault through redis-cli, whatever fails is a refusal, even with exit status 0.
+// So is a malformed command, which may be a misspelled fault.
 func (p scenarioPlayer) playAtLab(ctx context.Context, t TypedLine) (refused []Refusal, err error) {
-	if !program.IsFault(t.Line) {
-		return nil, p.lab.Do(ctx, t.Line)
-	}
 	note := func(reason string) { refused = slices.Compact(append(refused, Refusal{Reply: reason})) }
-	c, err := parsePrograms(t.Line, note)
+	ctx = context.WithValue(ctx, onFailureKey{}, note)
+	if !program.IsFault(t.Line) {
+		err := p.lab.Do(ctx, t.Line)
+		return lists.Filter(refused, func(r Refusal) bool { return IsMalformed(r.Reply) }), err
+	}
+	c, err := parsePrograms(t.Line)
 	if err != nil {
 		return nil, err
 	}

@@ -60,6 +60,19 @@ func playScenario(t *testing.T, text string) (refused []lab.Refusal, err error) 
 	return refused, err
 }
 
+func TestTypoThroughRedisCLIIsMalformed(t *testing.T) {
+	for line, want := range map[string]error{
+		"redis-cli FLUSHAL":           lab.ErrMalformed,
+		"echo FLUSHAL | redis-cli":    lab.ErrMalformed,
+		"redis-cli CLIENT KIL ID 1":   lab.ErrMalformed,
+		"redis-cli RENAME missing to": nil,
+	} {
+		if _, err := playScenario(t, "topology single\n1s "+line); !errors.Is(err, want) {
+			t.Errorf("%s: error = %v, want %v", line, err, want)
+		}
+	}
+}
+
 func TestScenarioReportsEveryRefusal(t *testing.T) {
 	refused, err := playScenario(t, `# a typo, and errors that may be meant
 topology one-to-one
