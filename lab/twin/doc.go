@@ -53,7 +53,7 @@
 //   - If a dying master's replicas differ, each of them gets a turn as its successor.
 //   - If sentinels monitor a container's name, the master's death is played twice: with fast DNS, and with look-ups of 5 s. The
 //     worse result counts.
-//   - A restart takes 2 s, or less if 2 s would cause a failover.
+//   - A restart takes 2 s. Without an orchestrator, it takes less if 2 s would cause a failover.
 //   - In a second failover under sentinels, the successor dies with its host or zone. In a cluster, it dies alone.
 //   - A trial waits long enough for a second election, or in a cluster for a fourth. It allows at most 10 minutes for such
 //     retries.

@@ -131,7 +131,7 @@ func (t *Twin) timing() Timing {
 		}
 	}
 	restart := RestartTime
-	if detection > 0 { // the last ping may be a second old
+	if detection > 0 && !t.isOrchestrated() { // the last ping may be a second old
 		restart = min(restart, max(detection-time.Second, detection/10))
 	}
 	return Timing{
