@@ -22,7 +22,9 @@ func syncLoop() kit.Exercise {
 		Steps: []kit.Step{{
 			Name: "cure",
 			Do: expect.Sequence(
-				kit.Lines(kit.AtLab("load writes 10 100kb"), kit.AtLab("kill "+replica), kit.AtLab("wipe "+replica), kit.AtLab("restart "+replica)),
+				// Few large writes keep up their rate even on a busy machine.
+				kit.Lines(kit.AtLab("load writes 2 500kb"),
+					kit.AtLab("kill "+replica), kit.AtLab("wipe "+replica), kit.AtLab("restart "+replica)),
 				expect.Await(expect.Logged(master, "overcoming of output buffer limits").In(timeout)),
 			),
 			Look:     []kit.Cmd{kit.At(replica, "INFO replication"), kit.At(master, "INFO stats"), kit.At(master, "CLIENT LIST TYPE replica")},
@@ -45,7 +47,7 @@ func expectStillWriting() kit.Check {
 			}
 		}
 		return r.Say("%d writes a second", "每秒写入 %d 次", rate), expect.ErrorIf(r, rate == 0,
-			"start it again: @lab load writes 10 100kb", "请重新启动：@lab load writes 10 100kb")
+			"start it again: @lab load writes 2 500kb", "请重新启动：@lab load writes 2 500kb")
 	})
 }
 
