@@ -65,7 +65,11 @@ func (l *Lab) Dial(ctx context.Context, end, addr string) (net.Conn, error) {
 			l.clientNames.noteConnect(end)
 			return nil, &net.OpError{Op: "dial", Net: "tcp", Err: err}
 		}
-		return l.dialRecorded(ctx, end, addr)
+		conn, err := l.dialRecorded(ctx, end, addr)
+		if err != nil {
+			return nil, err
+		}
+		return adopt.GuardHandshake(ctx, conn), nil
 	}
 	n := l.nodeDialedAt(addr)
 	if n != nil && n.spec.Sentinel {
@@ -133,6 +137,8 @@ func (l *Lab) keepTimeGoing(ctx context.Context, end, addr string) (context.Cont
 			l.adopted.SoftenedDials.Add(1)
 			return ctx, os.ErrDeadlineExceeded
 		}
+		isSilent := func() bool { return l.IsSilent(end, addr) }
+		ctx = adopt.WithLockHeld(ctx, adopt.Peer{IsSilent: isSilent, Subscribe: l.Subscribe})
 		return netfault.WithoutWaiting(ctx), nil // a name may be stale, and a node may move in this very instant
 	case simtime.NeverPauses:
 		return ctx, l.Clock().Sleep(ctx, sentinelRedialDelay)
@@ -157,6 +163,7 @@ func (l *Lab) dial(ctx context.Context, end, addr string) (net.Conn, error) {
 	if err != nil || l.clientTLS == nil {
 		return conn, err
 	}
+	defer adopt.GuardTLS(ctx, conn)()
 	c := l.tlsClient(conn)
 	if err := c.HandshakeContext(ctx); err != nil {
 		conn.Close()

@@ -3,11 +3,13 @@ package inproc_test
 import (
 	"context"
 	"maps"
+	"net"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -179,6 +181,31 @@ func TestAdoptedSubscriberReconnects(t *testing.T) {
 		testkit.Equal(t, "subscribers before a slow sentinel answers", subscribersAfter("1900ms"), 0)
 		testkit.Equal(t, "subscribers afterwards", subscribersAfter("2300ms"), 1)
 	})
+}
+
+func TestFaultDuringASubscribersHandshake(t *testing.T) {
+	for fault, repair := range map[string]string{"cut-one-way node-1 client": "heal", "pause node-1": "resume node-1"} {
+		inproc.Simulate(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
+			var dials atomic.Int32
+			dial := func(ctx context.Context, _, addr string) (net.Conn, error) {
+				conn, err := l.Dial(ctx, "client", addr)
+				if dials.Add(1) == 2 {
+					play(t, l, fault)
+				}
+				return conn, err
+			}
+			admin := l.Master(t).Client()
+			c := redis.NewClient(&redis.Options{Addr: l.Master(t).Addr(), Dialer: dial})
+			l.Adopt(c)
+			sub := c.Subscribe(t.Context(), "news")
+			defer func() { _ = sub.Close() }()
+			sub.Channel()
+			play(t, l, "1s")
+			admin.ClientKillByFilter(t.Context(), "type", "pubsub")
+			play(t, l, "20s; "+repair+"; 1s")
+			testkit.Equal(t, "subscribers after "+repair, admin.Publish(t.Context(), "news", 1).Val(), 1)
+		})
+	}
 }
 
 func TestReplayKeepsASentinelSilent(t *testing.T) {

@@ -6,7 +6,6 @@ import (
 	"net"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"redislab/lab/internal/lifetime"
@@ -38,11 +37,7 @@ func (cs *Clients) DialSentinel(ctx context.Context, rank int, dial DialFunc) (n
 	if f == nil || err != nil {
 		return conn, err
 	}
-	held := &sentinelConn{Conn: conn, finder: f, rank: rank}
-	if raw, ok := conn.(syscall.Conn); ok {
-		return checkableConn{held, raw}, nil
-	}
-	return held, nil
+	return keepCheckable(&sentinelConn{Conn: conn, finder: f, rank: rank}, conn), nil
 }
 
 // sentinelConn holds back what a sentinel sends, for as long as the reader would wait for a lock with it.
@@ -110,10 +105,4 @@ func (c *sentinelConn) holdBack(received []byte) error {
 	case <-c.finder.network.Closed:
 		return lifetime.ErrClosed
 	}
-}
-
-// checkableConn lets go-redis see whether a connection in its pool has ended.
-type checkableConn struct {
-	*sentinelConn
-	syscall.Conn
 }

@@ -56,6 +56,16 @@ func AsksAllSentinels() bool {
 	return false
 }
 
+// ConnectsSubscriber reports whether the caller sets up the connection of a go-redis PubSub.
+func ConnectsSubscriber() bool {
+	for function := range callers {
+		if strings.HasSuffix(function, ".(*PubSub).conn") {
+			return true
+		}
+	}
+	return false
+}
+
 // callers yields the functions on the caller's stack, the innermost first.
 func callers(yield func(function string) bool) {
 	var counters [64]uintptr
