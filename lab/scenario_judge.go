@@ -133,7 +133,7 @@ func (l *Lab) CheckFaultsStruck() error {
 		case spec.awaitsClient:
 			replies--
 		case len(args) > 0 && slices.Index(strings.Fields(spec.Args), "[CLASS]") == len(args)-1:
-			fault.Class = Class(args[len(args)-1])
+			fault.From, fault.Class = args[0], Class(args[len(args)-1])
 		}
 		hasClient := netfault.IsClient(fault.From) || netfault.IsClient(fault.To)
 		switch c := fault.Class; {
@@ -141,6 +141,9 @@ func (l *Lab) CheckFaultsStruck() error {
 			return say.Errorf("no client sent the command that a lose-reply line waits for", "没有客户端发送 lose-reply 所等待的命令")
 		case c == BusLink && !l.Topology().isCluster(), c == SentinelLink && len(l.Sentinels()) == 0, hasClient && c != "" && c != ClientLink:
 			return say.Errorf("%q names links that don't exist; leave out %s", "%q 指定的链路不存在；请去掉 %s", t.Line, c)
+		case c == ClientLink && !hasClient:
+			return say.Errorf("%q names links that don't exist; make client one end, as in: cut client %s",
+				"%q 指定的链路不存在；请把 client 作为一端，例如：cut client %s", t.Line, fault.From)
 		}
 	}
 	if unused := l.cannedAnswers.Unused(); len(unused) > 0 {
