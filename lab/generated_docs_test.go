@@ -125,6 +125,9 @@ func TestManualNamesEveryCommand(t *testing.T) {
 		if c.Undo != "" {
 			undo = "`" + c.Undo + "` "
 		}
+		if c.Undo == "heal NODE *" && c.Name != "isolate" { // heal needs the fault's own two ends
+			undo = "`heal " + strings.Join(strings.Fields(c.Args)[:2], " ") + "` "
+		}
 		table += fmt.Sprintf("| `%s` | %s | %s|\n", strings.ReplaceAll(c.Usage(), "|", `\|`), c.Help, undo)
 	}
 	generatedSection{"REFERENCE.md", "commands", table}.check(t)

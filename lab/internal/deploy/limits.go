@@ -8,7 +8,7 @@ import (
 	"redislab/lab/say"
 )
 
-// Limits on what small files may expand to. WHATIF.md states them.
+// Limits on what small files may expand to. The comment of package twin states them.
 const (
 	maxExpanded = 8 << 20  // bytes that variables, aliases, extends and commands yield in one deployment
 	maxRead     = 64 << 20 // bytes of mounted and written files, each time that a container uses one
