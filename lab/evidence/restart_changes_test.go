@@ -54,6 +54,23 @@ func TestWhatARestartWouldChange(t *testing.T) {
 	}
 }
 
+func TestFileOfALoneServer(t *testing.T) {
+	const reply = "10.0.0.1:6379> INFO ALL\n# Server\nredis_version:7.0.15\ntcp_port:6379\n" +
+		"config_file:/etc/redis.conf\n# Persistence\naof_enabled:1\n# Replication\nrole:master\nconnected_slaves:0\n"
+	for file, want := range map[string]string{
+		"port 6379\nappendonly no":  "file-differs latent",
+		"hz 10\nappendonly no":      "file-differs latent",
+		"port 6379\nappendonly yes": "",
+		"port 6380\nappendonly no":  "", // of another server
+	} {
+		input := map[string]string{"info.txt": reply, "redis.conf": file}
+		r := explainWith(t, evidence.Input{Checker: new(inproc.Backend)}, input)
+		if got := tenses(r); got != want {
+			t.Errorf("%q: got %q, want %q", file, got, want)
+		}
+	}
+}
+
 func TestSentinelFileFromBeforeTheFailover(t *testing.T) {
 	d := loadRecordings(t)[0]
 	const name = "conf/sentinel-1/sentinel.conf"

@@ -40,7 +40,7 @@ func (j *joiner) findAddresses() {
 			continue
 		}
 		o := cmp.Or(j.ByKey[byRunID[n.runID()]], j.byPromotion(n), byHost[hostKey{n.OwnName(), n.IsSentinel}], j.byDial(n),
-			j.byWatch(n))
+			j.byWatch(n), j.byOnlyServer(n))
 		isUnanswered := len(j.Nodes) == 2 && len(j.Unanswered) == 1 && n.LastLog() != nil && n.LastLog().Role == 'M'
 		if o == nil && portsDiffer[n.IsSentinel] && (count[n.IsSentinel] > 1 || isUnanswered) && sourcesByPort[n.Port] == 1 {
 			o = byPort[n.Port]
@@ -130,6 +130,22 @@ func (j *joiner) byWatch(n *Node) (found *Node) {
 		}
 	}
 	return found
+}
+
+// byOnlyServer returns the only server in the evidence, if n is the only configuration, and that server was started
+// with a file and listens on n's port.
+func (j *joiner) byOnlyServer(n *Node) *Node {
+	isFileAlone := len(n.Sources) == 1 && n.Sources[0].Kind == ConfigSource
+	if len(j.Nodes) != 2 || !isFileAlone {
+		return nil
+	}
+	server := lists.First(j.Nodes, func(o *Node) bool { return o != n })
+	hasFile := slices.ContainsFunc(server.Sources, func(s *Source) bool { return s.Kind == ConfigSource })
+	namesFile := slices.ContainsFunc(server.Sources, func(s *Source) bool { return s.Info["config_file"] != "" })
+	if hasFile || !namesFile || server.Port != cmp.Or(n.Port, "6379") {
+		return nil
+	}
+	return server
 }
 
 type hostKey struct {
