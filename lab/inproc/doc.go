@@ -70,6 +70,7 @@
 //   - A PubSub waits for its node in Subscribe or Receive, and another goroutine uses or closes it. Use Channel, and
 //     change subscriptions only while the node answers.
 //   - A PubSub.Channel reconnects to a node that is blocked by DEBUG SLEEP or a script. Pause the node instead.
+//   - A cluster client that has never reached its nodes starts a PubSub.Channel. Let a command succeed first.
 //   - A client with MinIdleConns is made during a fault, and dials before Adopt. Make it 1 ms before the fault.
 //   - A cluster client that reads from replicas gets its first commands from several goroutines during a fault.
 //     go-redis 9.22 then holds a lock while it waits for COMMAND. Upgrade to 9.24.1 or later.
