@@ -73,6 +73,8 @@
 //
 //   - Redis 7.0 can read its files, streams and bus packets, until a hash field gets an expiry. It only warns about shardIds in nodes.conf.
 //   - Newer commands are replicated as older ones, so a replica publishes the older commands' keyspace events.
+//     Writes with AGGREGATE COUNT or BYPOLYGON, and functions that use newer Lua APIs, are sent unchanged and fail
+//     on Redis 7.0.
 //   - RDB 10 can't store a consumer's active time or a set's listpack encoding, so a restart can change both.
 //   - It accepts values that later versions refuse, such as the cursor -1.
 //   - Protected mode treats only 127.0.0.1, ::1 and Unix sockets as local.
