@@ -455,3 +455,23 @@ func TestMemoryStaysOverAnHourOfFailovers(t *testing.T) {
 		}
 	})
 }
+
+func TestNoticeCoversNoFinding(t *testing.T) {
+	t.Chdir(t.TempDir())
+	inproc.Simulate(t, lab.OneToOne(), func(t *testing.T, l *lab.Lab) {
+		s := openWatch(t, l, "node-1", nil)
+		defer s.end()
+		s.reads("✓ in sync")
+		s.press("w")
+		checkErr(t, l.MustNode("node-1").Kill())
+		s.reads("Saved in", "✗")
+		withNotice := s.View()
+		s.press("z") // any key ends the notice
+		lines := strings.Split(s.View(), "\n")
+		for _, line := range lines[len(lines)-3:] {
+			if !strings.Contains(withNotice, line) {
+				t.Errorf("want %q beside the notice:\n%s", line, withNotice)
+			}
+		}
+	})
+}

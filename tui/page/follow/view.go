@@ -21,6 +21,7 @@ const (
 	minPictureWidth = 72
 	minCardWidth    = 26
 	cardHeight      = 3
+	maxNoticeRoom   = 2 // lines that the picture gives up, so that a notice covers no finding
 )
 
 // groupTarget is the ID of the group whose card is under the pointer.
@@ -30,6 +31,10 @@ type groupTarget int
 func (m *Model) View() string {
 	c := m.common
 	lines := []string{c.Header([]string{i18n.WatchTitle.In(c.Lang)}, i18n.WatchOnlyReads.In(c.Lang))}
+	var notice []string
+	if m.notice != "" {
+		notice = widget.WrapStyled(c.Theme.Warn, widget.StripControls(m.notice), c.Width)
+	}
 	switch {
 	case m.inspector != nil:
 		lines = append(lines, m.inspector.View()...)
@@ -39,13 +44,11 @@ func (m *Model) View() string {
 		lines = append(lines, m.pager.View(c.Theme)...)
 	default:
 		status := m.statusLines()
+		status = append(status, make([]string, min(len(notice), maxNoticeRoom))...)
 		lines = slices.Concat(lines, m.groupLines(c.Height-2-len(status)), status)
 	}
 	lines = widget.FitBlock(lines, c.Width, c.Height-1)
-	if m.notice != "" {
-		notice := widget.WrapStyled(c.Theme.Warn, widget.StripControls(m.notice), c.Width)
-		copy(lines[max(1, len(lines)-len(notice)):], notice)
-	}
+	copy(lines[max(1, len(lines)-len(notice)):], notice)
 	return c.Screen(append(lines, m.footer()))
 }
 
