@@ -5,54 +5,65 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
+	"redislab/exercises/kit"
 	"redislab/tui/i18n"
 	"redislab/tui/internal/step"
 	"redislab/tui/page"
-	"redislab/tui/widget"
 )
 
 // openActionMenu opens the one menu with all actions that are possible now.
 func (m *Model) openActionMenu() {
-	keys := slices.DeleteFunc(m.step.keys(), func(b page.Binding) bool { return !m.isPossible(b.Action) })
-	items := make([]widget.MenuItem, len(keys))
-	for i, b := range keys {
-		items[i] = widget.MenuItem{Key: b.Help().Key, Label: b.Label(m.common.Lang)}
+	var choices []choice
+	for _, b := range m.step.keys() {
+		if _, isPossible := m.allows(b.Action); isPossible {
+			act := func() tea.Cmd { return m.handleAction(b.Action) }
+			choices = append(choices, choice{key: b.Help().Key, label: b.Label(m.common.Lang), pick: act})
+		}
 	}
-	menu := widget.NewMenu(i18n.ActionsTitle.In(m.common.Lang), items)
-	menu.HasTwoColumns = true
-	m.menus.pushMenu(menu, func(i int) tea.Cmd {
-		m.menus.closeAll()
-		return m.handleAction(keys[i].Action)
-	})
-	m.menus.top().listsActions = true
+	menu := m.menus.offer(i18n.ActionsTitle.In(m.common.Lang), choices...)
+	menu.HasTwoColumns, menu.listsActions = true, true
 }
 
-func (m *Model) isPossible(a page.Action) bool {
+// allows reports whether an action is possible now, and says why it isn't.
+func (m *Model) allows(a page.Action) (whyNot kit.Text, ok bool) {
 	switch a {
 	case page.ToggleFailoverLanes:
-		return m.seen.hasAutoFailover()
+		return i18n.FailoversNeedSentinels, m.seen.hasAutoFailover()
 	case page.ToggleBeliefs, page.ToggleSlots:
-		return m.seen.inCluster()
+		return i18n.BeliefsNeedCluster, m.seen.inCluster()
 	case page.ToggleReplicationView:
-		return m.seen.hasReplicas()
+		return i18n.ReplicationNoReplicas, m.seen.hasReplicas()
 	case page.ToggleCauses:
-		return m.mayTellCauses()
+		return i18n.CausesWithheld, m.mayTellCauses()
 	case page.PlayOwnNodes:
-		return m.own.canPlay()
+		return i18n.PlayAfterLastStep, m.own.canPlay()
 	case page.SolveStep:
-		return m.step.CanSolve()
+		return i18n.NotPossibleNow, m.step.CanSolve()
 	case page.CheckNow:
-		return m.step.CanCheck()
+		return i18n.NotPossibleNow, m.step.CanCheck()
 	}
-	return true
+	return kit.Text{}, true
 }
+
+// needIdleLab are the actions that wait for the lab. The menu lists them meanwhile, so that its lines stay in place.
+var needIdleLab = []page.Action{page.OpenFaultMenu, page.OpenLoadMenu, page.SearchFaults, page.SaveTest}
 
 // handleAction does what a line of that menu stands for.
 func (m *Model) handleAction(a page.Action) tea.Cmd {
+	if why, isPossible := m.allows(a); !isPossible {
+		m.notice.say(why)
+		return nil
+	}
+	if slices.Contains(needIdleLab, a) && !m.run.isIdle() {
+		m.notice.say(i18n.NotPossibleNow)
+		return nil
+	}
 	switch a {
 	case page.ToggleEvents, page.ToggleProgram, page.ToggleFailoverLanes, page.ToggleBeliefs, page.ToggleSlots,
 		page.ToggleReplicationView, page.ToggleCauses:
-		return m.togglePanel(a)
+		m.panel.toggle(panelView(a))
+		m.events.slots.SetSize(m.layout().panel.inner())
+		return m.events.pollSlots()
 	case page.ToggleProjector:
 		m.panel.toggleProjector()
 	case page.EarlierStep:
@@ -76,7 +87,7 @@ func (m *Model) handleAction(a page.Action) tea.Cmd {
 	case page.SearchFaults:
 		m.openSearchMenu()
 	case page.RestartLesson:
-		m.askWhatToRestart()
+		return m.askWhatToRestart()
 	case page.PlayOwnNodes:
 		return m.own.play()
 	case page.ToggleLang, page.ShowHelp:
@@ -91,46 +102,15 @@ func (m *Model) handleAction(a page.Action) tea.Cmd {
 	return nil
 }
 
-// togglePanel opens or closes a view. If the lesson has nothing to show there, it says why instead.
-func (m *Model) togglePanel(a page.Action) tea.Cmd {
-	view, whyNot := eventList, i18n.BeliefsNeedCluster
-	switch a {
-	case page.ToggleProgram:
-		view = programFigures
-	case page.ToggleFailoverLanes:
-		view, whyNot = failoverLanes, i18n.FailoversNeedSentinels
-	case page.ToggleReplicationView:
-		view, whyNot = replicationView, i18n.ReplicationNoReplicas
-	case page.ToggleCauses:
-		view, whyNot = causeList, i18n.CausesWithheld
-	case page.ToggleBeliefs:
-		view = beliefGrid
-	case page.ToggleSlots:
-		view = slotMap
-	}
-	if !m.isPossible(a) {
-		m.notice.say(whyNot)
-		return nil
-	}
-	m.panel.toggle(view)
-	m.events.slots.SetSize(m.layout().panel.inner())
-	return m.events.pollSlots()
-}
-
 // askToSolve asks before the lab solves the step.
 func (m *Model) askToSolve() {
 	lang := m.common.Lang
-	if !m.step.CanSolve() {
-		m.notice.say(i18n.NotPossibleNow)
-		return
-	}
-	menu := widget.NewMenu(i18n.SolveConfirm.In(lang), []widget.MenuItem{{Key: "s", Label: i18n.SolveYes.In(lang)}, {Key: "n", Label: i18n.SolveNo.In(lang)}})
-	menu.Cursor = 1
-	menu.Text = i18n.SolveMayDiscard.In(lang)
+	yes := choice{key: "s", label: i18n.SolveYes.In(lang), pick: func() tea.Cmd { return m.step.feed(step.AskToSolve) }}
+	menu := m.menus.offer(i18n.SolveConfirm.In(lang), yes, choice{key: "n", label: i18n.SolveNo.In(lang)})
+	menu.Cursor, menu.Text = 1, i18n.SolveMayDiscard.In(lang)
 	if m.own.areKept() {
 		menu.Text = i18n.SolveMayGoBack.In(lang)
 	}
-	m.menus.askConfirmation(menu, func() tea.Cmd { return m.step.feed(step.AskToSolve) })
 }
 
 // leave goes back at once if the learner would lose nothing. Otherwise it asks first.

@@ -18,23 +18,16 @@ func (o *ownNodes) initOrAsk() tea.Cmd {
 	if !isElsewhere {
 		return o.initOrAskForStep()
 	}
-	goOn := choice{label: i18n.ElsewhereGoOn.In(lang), note: i18n.CheckpointNone.In(lang), pick: func() tea.Cmd {
-		o.asksToMove = false
-		return o.initOrAskForStep()
-	}}
+	goOn := choice{label: i18n.ElsewhereGoOn.In(lang), note: i18n.CheckpointNone.In(lang), pick: o.initOrAskForStep}
 	if o.start.From.Exists() {
 		goOn.note = fmt.Sprintf(i18n.ElsewhereOlderNodes.In(lang), savedAt(o.start.From))
 	}
-	leave := choice{label: i18n.ElsewhereLeave.In(lang), pick: func() tea.Cmd {
-		o.asksToMove = false
-		return o.page.leaveNow()
-	}}
-	text := fmt.Sprintf(i18n.ElsewhereLost.In(lang), last.Backend)
+	leave := choice{label: i18n.ElsewhereLeave.In(lang), pick: o.page.leaveNow}
+	menu := o.menus.offer(i18n.ElsewhereTitle.In(lang), goOn, leave)
+	menu.Text, menu.onDismiss = fmt.Sprintf(i18n.ElsewhereLost.In(lang), last.Backend), o.page.leaveNow
 	if last.Current.Exists() {
-		text = fmt.Sprintf(i18n.ElsewhereSaved.In(lang), last.Backend, savedAt(last.Current))
+		menu.Text = fmt.Sprintf(i18n.ElsewhereSaved.In(lang), last.Backend, savedAt(last.Current))
 	}
-	o.asksToMove = true
-	o.menus.offer(i18n.ElsewhereTitle.In(lang), text, []choice{goOn, leave})
 	return nil
 }
 
@@ -51,18 +44,10 @@ func (o *ownNodes) initOrAskForStep() tea.Cmd {
 	case o.start.From.Step < o.start.Step:
 		text = i18n.MoveReplays.In(lang)
 	}
-	move := func() tea.Cmd {
-		o.asksToMove = false
-		return o.page.Init()
-	}
-	stay := func() tea.Cmd {
-		o.asksToMove = false
-		return o.page.stopLab(OpenAt{o.history, current.Start()})
-	}
-	o.asksToMove = true
-	o.menus.offer(i18n.MoveTitle.In(lang), text+i18n.MoveCanBeUndone.In(lang), []choice{
-		{label: i18n.MoveHere.In(lang), pick: move},
-		{label: i18n.MoveNot.In(lang), note: o.stepLabel(current.Start()), pick: stay},
-	})
+	stay := func() tea.Cmd { return o.page.stopLab(OpenAt{o.history, current.Start()}) }
+	menu := o.menus.offer(i18n.MoveTitle.In(lang),
+		choice{label: i18n.MoveHere.In(lang), pick: o.page.Init},
+		choice{label: i18n.MoveNot.In(lang), note: o.stepLabel(current.Start()), pick: stay})
+	menu.Text, menu.onDismiss = text+i18n.MoveCanBeUndone.In(lang), o.page.leaveNow
 	return nil
 }

@@ -10,7 +10,6 @@ import (
 
 	"redislab/lab"
 	"redislab/tui/i18n"
-	"redislab/tui/widget"
 )
 
 // openClockMenu opens the menu for the lab's clock.
@@ -29,29 +28,28 @@ func (m *menusModel) openClockMenu() {
 	if clock.Paused() {
 		pause = i18n.ClockResume.In(lang)
 	}
-	items := []widget.MenuItem{{Key: "p", Label: pause}}
-	acts := []func(){func() { togglePause(clock) }}
+	choices := []choice{m.clockChoice("p", pause, func() { togglePause(clock) })}
 	for i, d := range []time.Duration{100 * time.Millisecond, time.Second, 10 * time.Second, time.Minute} {
-		items = append(items, widget.MenuItem{Key: fmt.Sprint(i + 1), Label: fmt.Sprintf(i18n.ClockStepFmt.In(lang), strings.Replace(d.String(), "m0s", "m", 1))})
-		acts = append(acts, func() { clock.Step(d) })
+		label := fmt.Sprintf(i18n.ClockStepFmt.In(lang), strings.Replace(d.String(), "m0s", "m", 1))
+		choices = append(choices, m.clockChoice(fmt.Sprint(i+1), label, func() { clock.Step(d) }))
 	}
 	for i, x := range []float64{0.1, 1, 5, 20} {
-		item := widget.MenuItem{Key: string(rune('a' + i)), Label: fmt.Sprintf(i18n.ClockSpeedFmt.In(lang), formatSpeed(x))}
+		label := fmt.Sprintf(i18n.ClockSpeedFmt.In(lang), formatSpeed(x))
+		c := m.clockChoice(string(rune('a'+i)), label, func() { clock.SetSpeed(x) })
 		if x == 1 {
-			item.Note = i18n.ClockRealTime.In(lang)
+			c.note = i18n.ClockRealTime.In(lang)
 		}
-		items = append(items, item)
-		acts = append(acts, func() { clock.SetSpeed(x) })
+		choices = append(choices, c)
 	}
-	menu := widget.NewMenu(i18n.ClockMenuTitle.In(lang), items)
-	menu.Hint = i18n.ClockMenuHint.In(lang)
-	m.pushMenu(menu, func(i int) tea.Cmd {
-		m.closeAll()
-		label := items[i].Label
-		// A step of the clock fires timers and may take a moment, so it must not run in Update.
-		m.notice.set(i18n.AppliedPrefix.In(lang) + " " + label)
-		return m.run.tagWithSession(func() tea.Msg { acts[i](); return nil })
-	})
+	m.offer(i18n.ClockMenuTitle.In(lang), choices...).Hint = i18n.ClockMenuHint.In(lang)
+}
+
+// clockChoice acts in the background, since a step of the clock fires timers and may take a moment.
+func (m *menusModel) clockChoice(key, label string, act func()) choice {
+	return choice{key: key, label: label, pick: func() tea.Cmd {
+		m.notice.set(i18n.AppliedPrefix.In(m.common.Lang) + " " + label)
+		return m.run.tagWithSession(func() tea.Msg { act(); return nil })
+	}}
 }
 
 func togglePause(c lab.ControlClock) {

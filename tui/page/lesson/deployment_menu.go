@@ -54,24 +54,21 @@ func (m *menusModel) moreFaultsItem(more []faultMenuItem) faultMenuItem {
 			labels = append(labels, f.label)
 		}
 	}
-	item := faultMenuItem{label: i18n.FaultMore.In(m.common.Lang), askMore: func(string) tea.Cmd {
-		m.openFaults(more)
-		return nil
-	}}
+	item := faultMenuItem{label: i18n.FaultMore.In(m.common.Lang)}
+	item.askMore = func(string) tea.Cmd { return m.openFaults(more) }
 	item.Menu.Key, item.Menu.Note = "m", say.Textf("%s", "%s", widget.Truncate(strings.Join(labels, ", "), maxNoteWidth))
 	return item
 }
 
 // askLastWords returns a function that asks how a command ends, and then runs it.
 func (m *menusModel) askLastWords(command lab.CommandSpec) func(line string) tea.Cmd {
-	title, choices := command.Menu.Question, command.Menu.Choices
 	return func(line string) tea.Cmd {
-		items := make([]widget.MenuItem, len(choices))
-		for i, c := range choices {
-			items[i] = widget.MenuItem{Label: c.Words, Note: c.Meaning.In(m.common.Lang)}
+		var choices []choice
+		for _, c := range command.Menu.Choices {
+			run := m.runs(strings.TrimSpace(line + " " + c.Words))
+			choices = append(choices, choice{label: c.Words, note: c.Meaning.In(m.common.Lang), pick: run})
 		}
-		m.openNumberedMenu(title.In(m.common.Lang), items, func(i int) tea.Cmd { return m.injectFault(strings.TrimSpace(line + " " + choices[i].Words)) })
-		return nil
+		return m.ask(command.Menu.Question.In(m.common.Lang), choices)
 	}
 }
 
@@ -80,22 +77,21 @@ func hasFreeIP(n lab.NodeView) bool { return n.Ended() || len(n.FormerAddrs) > 0
 
 // askWhoseIP asks for the second node of "take-ip NODE".
 func (m *menusModel) askWhoseIP(line string) tea.Cmd {
-	lang, nodes := m.common.Lang, m.seen.view.Nodes
 	_, taker, _ := strings.Cut(line, " ")
-	items := make([]widget.MenuItem, len(nodes))
-	for i, n := range nodes {
-		switch items[i].Label = n.ID; {
+	var choices []choice
+	for _, n := range m.seen.view.Nodes {
+		c := choice{label: n.ID, pick: m.runs(line + " " + n.ID)}
+		switch former := n.FormerAddrs.All(); {
 		case n.Ended() && n.ID != taker:
-			items[i].Note = n.Addr
+			c.note = n.Addr
 		case len(n.FormerAddrs) > 0:
-			former := n.FormerAddrs.All()
-			items[i].Note = former[len(former)-1]
+			c.note = former[len(former)-1]
 		default:
-			items[i].DisabledReason = i18n.FaultNoFreeIP.In(lang)
+			c.whyNot = i18n.FaultNoFreeIP.In(m.common.Lang)
 		}
+		choices = append(choices, c)
 	}
-	m.openNumberedMenu(fmt.Sprintf(i18n.FaultAskWhoseIP.In(lang), taker), items, func(i int) tea.Cmd { return m.injectFault(line + " " + nodes[i].ID) })
-	return nil
+	return m.ask(fmt.Sprintf(i18n.FaultAskWhoseIP.In(m.common.Lang), taker), choices)
 }
 
 // deploymentLinks returns the links between zones, and those of the endpoint.

@@ -105,7 +105,7 @@ func (m *Model) act(a step.Action) tea.Cmd {
 	case step.WatchNodes:
 		m.panel.resumeProjector()
 	case step.OpenFaults:
-		m.menus.openFaultMenu()
+		return m.handleAction(page.OpenFaultMenu)
 	case step.RetryStart:
 		return m.own.retryStart()
 	case step.Reset:

@@ -12,7 +12,6 @@ import (
 	"redislab/lab/netfault"
 	"redislab/tui/i18n"
 	"redislab/tui/topo"
-	"redislab/tui/widget"
 )
 
 // faultMenuItem is one line of the faults menu. It says what the fault affects and which command causes it.
@@ -76,10 +75,6 @@ func (m *menusModel) faultMenuItems(more bool, keys string) (items []faultMenuIt
 func (m *menusModel) commonFaults() []faultMenuItem { return m.faultMenuItems(false, "ksrpucoigdxh") }
 
 func (m *menusModel) openFaultMenu() {
-	if !m.run.isIdle() {
-		m.notice.say(i18n.NotPossibleNow)
-		return
-	}
 	all := m.commonFaults()
 	if m.seen.inCluster() {
 		all = append(all, m.reshardItem())
@@ -91,140 +86,136 @@ func (m *menusModel) openFaultMenu() {
 }
 
 // openFaults opens a menu of faults.
-func (m *menusModel) openFaults(all []faultMenuItem) {
+func (m *menusModel) openFaults(all []faultMenuItem) tea.Cmd {
 	lang, caps := m.common.Lang, m.run.session.Capabilities()
-	items := make([]widget.MenuItem, len(all))
-	for i, f := range all {
-		items[i] = widget.MenuItem{Key: f.Menu.Key, Label: f.label, Note: f.Menu.Note.In(lang), DisabledReason: f.disabledReason}
+	var choices []choice
+	for _, f := range all {
+		c := choice{key: f.Menu.Key, label: f.label, note: f.Menu.Note.In(lang), whyNot: f.disabledReason}
+		c.next = func() tea.Cmd { return m.askTarget(f) }
 		switch {
 		case f.Needs != "" && !caps.Has(f.Needs):
-			items[i].DisabledReason = i18n.NotOnBackend.In(lang)
+			c.whyNot = i18n.NotOnBackend.In(lang)
 		case (f.target == onNode || f.target == onIsolatedNode) && !slices.ContainsFunc(m.seen.view.Nodes, f.canApply),
 			(f.target == onLink || f.target == onOneWayLink) && len(m.seen.view.Nodes) == 0,
 			f.target == onPartition && len(m.seen.view.Nodes) < 2:
-			items[i].DisabledReason = i18n.NotPossibleNow.In(lang)
+			c.whyNot = i18n.NotPossibleNow.In(lang)
 		}
+		choices = append(choices, c)
 	}
-	m.pushMenu(widget.NewMenu(i18n.FaultsTitle.In(lang), items), func(i int) tea.Cmd { return m.askTarget(all[i]) })
+	return m.ask(i18n.FaultsTitle.In(lang), choices)
 }
 
-// askNode asks for the node of a fault. It lists all nodes, so that each keeps its key when another one is down. Zones and hosts follow,
-// but zones come first if the nodes would leave them no keys.
-func (m *menusModel) askNode(f faultMenuItem, pick func(name string) tea.Cmd) {
+// askNode asks for the node of a fault. It lists all nodes, so that each keeps its key when another one is down. Zones
+// and hosts follow, but zones come first if the nodes would leave them no keys.
+func (m *menusModel) askNode(f faultMenuItem, next func(name string) tea.Cmd) tea.Cmd {
 	lang := m.common.Lang
-	var items, groups []widget.MenuItem
+	choiceOf := func(name, note string) choice {
+		return choice{label: name, note: note, next: func() tea.Cmd { return next(name) }}
+	}
+	var nodes, groups []choice
 	for _, n := range m.seen.view.Nodes {
 		if f.Menu.SkipsSentinels && n.Role == lab.SentinelRole {
 			continue
 		}
-		items = append(items, widget.MenuItem{Label: n.ID, Note: roleNote(n, lang)})
-		switch item, state := &items[len(items)-1], i18n.NodeStateNames[n.State].In(lang); {
+		c, state := choiceOf(n.ID, ""), i18n.NodeStateNames[n.State].In(lang)
+		switch {
 		case !f.canApply(n):
-			item.DisabledReason = state
+			c.whyNot = state
 		case n.State != lab.StateUp:
-			item.Note = state
+			c.note = state
+		case n.Role == lab.Master:
+			c.note = i18n.MasterMark.In(lang)
 		}
+		nodes = append(nodes, c)
 	}
 	for _, p := range topo.Places(m.seen.view) {
 		if f.Menu.OneNode || !p.IsZone && len(p.Nodes) < 2 {
 			continue
 		}
-		groups = append(groups, widget.MenuItem{Label: p.Name, Note: strings.Join(p.IDs(), ", ")})
+		c := choiceOf(p.Name, strings.Join(p.IDs(), ", "))
 		if !slices.ContainsFunc(p.Nodes, f.canApply) {
-			groups[len(groups)-1].DisabledReason = i18n.NotPossibleNow.In(lang)
+			c.whyNot = i18n.NotPossibleNow.In(lang)
 		}
+		groups = append(groups, c)
 	}
-	if f.Menu.AllNodes && len(items) > 1 {
-		groups = append(groups, widget.MenuItem{Label: netfault.AnyNode, Note: i18n.EveryNode.In(lang)})
+	if f.Menu.AllNodes && len(nodes) > 1 {
+		groups = append(groups, choiceOf(netfault.AnyNode, i18n.EveryNode.In(lang)))
 	}
 	first := 0
-	if len(items) >= len(menuShortcutKeys) {
+	if len(nodes) >= len(menuShortcutKeys) {
 		first = min(len(groups), len(m.seen.zoneNames()))
 	}
-	items = slices.Concat(groups[:first], items, groups[first:])
-	m.openNumberedMenu(fmt.Sprintf(i18n.FaultAskNode.In(lang), f.label), items, func(i int) tea.Cmd { return pick(items[i].Label) })
-	isDown := func(it widget.MenuItem) bool { return it.DisabledReason == "" && m.seen.view.Node(it.Label).Ended() }
-	if i := slices.IndexFunc(items, isDown); i >= 0 && f.Name == "restart" { // enter must not restart a healthy master
-		m.top().Cursor = i
+	choices := slices.Concat(groups[:first], nodes, groups[first:])
+	menu := m.offer(fmt.Sprintf(i18n.FaultAskNode.In(lang), f.label), choices...)
+	isDown := func(c choice) bool { return c.whyNot == "" && m.seen.view.Node(c.label).Ended() }
+	if i := slices.IndexFunc(choices, isDown); i >= 0 && f.Name == "restart" { // enter must not restart a healthy master
+		menu.Cursor = i
 	}
-}
-
-// roleNote marks a node that is a master now.
-func roleNote(n lab.NodeView, lang i18n.Lang) string {
-	if n.Role != lab.Master || n.Ended() {
-		return ""
-	}
-	return i18n.MasterMark.In(lang)
+	return nil
 }
 
 // maxNodesForLinkList is the size of the largest topology for which a menu lists all links.
 const maxNodesForLinkList = 20
 
-// askLinkEnds asks for the two ends of a link, one after the other.
-func (m *menusModel) askLinkEnds(f faultMenuItem) {
-	m.askNode(f, func(from string) tea.Cmd {
-		ends := slices.Concat([]string{netfault.AnyNode, lab.ClientEnd}, m.seen.zoneNames())
-		for _, n := range m.seen.view.Nodes {
-			ends = append(ends, n.ID)
+// linksFrom lists the links that begin at a node, a zone or a host.
+func (m *menusModel) linksFrom(from string) (links [][2]string) {
+	ends := slices.Concat([]string{netfault.AnyNode, lab.ClientEnd}, m.seen.zoneNames())
+	for _, n := range m.seen.view.Nodes {
+		ends = append(ends, n.ID)
+	}
+	for _, to := range ends {
+		if to != from {
+			links = append(links, [2]string{from, to})
 		}
-		ends = slices.DeleteFunc(ends, func(end string) bool { return end == from })
-		labels := make([]string, len(ends))
-		for i, to := range ends {
-			labels[i] = m.linkLabel(f, [2]string{from, to})
-		}
-		m.openChoiceMenu(fmt.Sprintf(i18n.FaultAskLink.In(m.common.Lang), f.label), labels, func(i int) tea.Cmd { return m.askFaultSize(f, [2]string{from, ends[i]}) })
-		return nil
-	})
+	}
+	return links
+}
+
+func (m *menusModel) askLink(f faultMenuItem, links [][2]string) tea.Cmd {
+	var choices []choice
+	for _, l := range links {
+		choices = append(choices, choice{label: m.linkLabel(f, l), next: func() tea.Cmd { return m.askFaultSize(f, l) }})
+	}
+	return m.ask(fmt.Sprintf(i18n.FaultAskLink.In(m.common.Lang), f.label), choices)
 }
 
 // askTarget asks for the target of the fault.
 func (m *menusModel) askTarget(f faultMenuItem) tea.Cmd {
-	lang, finish := m.common.Lang, m.injectFault
+	finish := m.injectFault
 	if f.askMore != nil {
 		finish = f.askMore
 	}
 	switch f.target {
-	case onNode, onIsolatedNode:
-		m.askNode(f, func(id string) tea.Cmd {
-			if f.target == onIsolatedNode {
-				return m.askTrafficClass(f, [2]string{id, netfault.AnyNode}, f.Name+" "+id)
-			}
-			return finish(f.Name + " " + id)
+	case onNode:
+		return m.askNode(f, func(id string) tea.Cmd { return finish(f.Name + " " + id) })
+	case onIsolatedNode:
+		return m.askNode(f, func(id string) tea.Cmd {
+			return m.askTrafficClass(f, [2]string{id, netfault.AnyNode}, f.Name+" "+id)
 		})
 	case onLink, onOneWayLink:
 		if len(m.seen.view.Nodes) > maxNodesForLinkList {
-			m.askLinkEnds(f)
-			break
+			return m.askNode(f, func(from string) tea.Cmd { return m.askLink(f, m.linksFrom(from)) })
 		}
-		links := m.linkEndpoints(f)
-		labels := make([]string, len(links))
-		for i, l := range links {
-			labels[i] = m.linkLabel(f, l)
-		}
-		m.openChoiceMenu(fmt.Sprintf(i18n.FaultAskLink.In(lang), f.label), labels, func(i int) tea.Cmd { return m.askFaultSize(f, links[i]) })
+		return m.askLink(f, m.linkEndpoints(f))
 	case onPartition:
-		m.askPartitionSides(f, map[string]bool{}, 0)
-	default:
-		return finish(f.Name)
+		return m.askPartitionSides(f, map[string]bool{}, 1)
 	}
-	return nil
+	return finish(f.Name)
 }
 
 // askFaultSize asks for the size of a fault that has one.
 func (m *menusModel) askFaultSize(f faultMenuItem, l [2]string) tea.Cmd {
-	lang := m.common.Lang
 	line := f.Name + " " + l[0] + " " + l[1]
-	sizes := netfault.Kind(f.Name).Choices()
-	if len(sizes) == 0 {
+	var choices []choice
+	for _, size := range netfault.Kind(f.Name).Choices() {
+		rule, _ := netfault.ParseRule(line + " " + size) // netfault's own choices are always valid
+		next := func() tea.Cmd { return m.askTrafficClass(f, l, line+" "+size) }
+		choices = append(choices, choice{label: rule.Size(), next: next})
+	}
+	if len(choices) == 0 {
 		return m.askTrafficClass(f, l, line)
 	}
-	labels := make([]string, len(sizes))
-	for i, size := range sizes {
-		rule, _ := netfault.ParseRule(line + " " + size) // netfault's own choices are always valid
-		labels[i] = rule.Size()
-	}
-	m.openChoiceMenu(f.Menu.Question.In(lang), labels, func(i int) tea.Cmd { return m.askTrafficClass(f, l, line+" "+sizes[i]) })
-	return nil
+	return m.ask(f.Menu.Question.In(m.common.Lang), choices)
 }
 
 // askTrafficClass asks which kind of traffic the fault affects, if there is more than one kind between its ends.
@@ -235,19 +226,18 @@ func (m *menusModel) askTrafficClass(f faultMenuItem, ends [2]string, line strin
 	}
 	lang := m.common.Lang
 	names := map[lab.Class]string{lab.ReplicationLink: i18n.TrafficReplication.In(lang), lab.SentinelLink: i18n.TrafficSentinel.In(lang), lab.BusLink: i18n.TrafficBus.In(lang)}
-	labels, lines := []string{i18n.TrafficAll.In(lang)}, []string{line}
+	choices := []choice{{label: i18n.TrafficAll.In(lang), pick: m.runs(line)}}
 	for _, c := range between {
-		labels, lines = append(labels, names[c]), append(lines, line+" "+string(c))
+		choices = append(choices, choice{label: names[c], pick: m.runs(line + " " + string(c))})
 	}
 	if slices.Contains(ends[:], netfault.AnyNode) { // clients are an end of their own
 		clients := strings.Replace(line, netfault.AnyNode, lab.ClientEnd, 1)
 		if f.target == onIsolatedNode {
 			clients = "cut " + lab.ClientEnd + " " + ends[0]
 		}
-		labels, lines = append(labels, i18n.TrafficClient.In(lang)), append(lines, clients)
+		choices = append(choices, choice{label: i18n.TrafficClient.In(lang), pick: m.runs(clients)})
 	}
-	m.openChoiceMenu(fmt.Sprintf(i18n.FaultAskTraffic.In(lang), f.label), labels, func(i int) tea.Cmd { return m.injectFault(lines[i]) })
-	return nil
+	return m.ask(fmt.Sprintf(i18n.FaultAskTraffic.In(lang), f.label), choices)
 }
 
 // trafficClasses lists the kinds of traffic between two ends. Any two nodes of a cluster may replicate each other, and all are on
@@ -264,11 +254,12 @@ func (m *menusModel) trafficClasses(ends [2]string) []lab.Class {
 	return nil
 }
 
-// askPartitionSides lets the learner choose the nodes on one side of a partition, one at a time. All others are on the other side.
-func (m *menusModel) askPartitionSides(f faultMenuItem, chosen map[string]bool, cursor int) {
+// askPartitionSides lets the learner choose the nodes on one side of a partition, one at a time. All others are on the
+// other side.
+func (m *menusModel) askPartitionSides(f faultMenuItem, chosen map[string]bool, cursor int) tea.Cmd {
 	lang := m.common.Lang
 	var here, there []string
-	items := []widget.MenuItem{{}}
+	var nodes []choice
 	for i, n := range m.seen.view.Nodes {
 		mark := "○ "
 		if chosen[n.ID] {
@@ -277,26 +268,21 @@ func (m *menusModel) askPartitionSides(f faultMenuItem, chosen map[string]bool, 
 		} else {
 			there = append(there, n.ID)
 		}
-		items = append(items, widget.MenuItem{Key: menuShortcutKeys[i%len(menuShortcutKeys):][:1], Label: mark + n.ID})
-	}
-	items[0] = widget.MenuItem{Key: "x", Label: i18n.PartitionApply.In(lang)}
-	if len(here) == 0 || len(there) == 0 {
-		items[0].DisabledReason = i18n.PartitionNeedsTwoSides.In(lang)
-	} else {
-		items[0].Note = strings.Join(here, ",") + " | " + strings.Join(there, ",")
-	}
-	menu := widget.NewMenu(i18n.PartitionTitle.In(lang), items)
-	menu.Cursor = max(cursor, 1)
-	m.pushMenu(menu, func(i int) tea.Cmd {
-		if i == 0 {
-			return m.injectFault(f.Name + " " + strings.Join(here, ",") + " " + strings.Join(there, ","))
+		toggle := func() tea.Cmd {
+			chosen[n.ID] = !chosen[n.ID]
+			m.dismiss()
+			return m.askPartitionSides(f, chosen, i+1)
 		}
-		id := m.seen.view.Nodes[i-1].ID
-		chosen[id] = !chosen[id]
-		m.closeTop()
-		m.askPartitionSides(f, chosen, i)
-		return nil
-	})
+		nodes = append(nodes, choice{key: menuShortcutKeys[i%len(menuShortcutKeys):][:1], label: mark + n.ID, next: toggle})
+	}
+	a, b := strings.Join(here, ","), strings.Join(there, ",")
+	apply := choice{key: "x", label: i18n.PartitionApply.In(lang), note: a + " | " + b}
+	apply.pick = m.runs(f.Name + " " + a + " " + b)
+	if a == "" || b == "" {
+		apply.whyNot = i18n.PartitionNeedsTwoSides.In(lang)
+	}
+	m.offer(i18n.PartitionTitle.In(lang), slices.Insert(nodes, 0, apply)...).Cursor = cursor
+	return nil
 }
 
 func (m *menusModel) injectFault(line string) tea.Cmd {

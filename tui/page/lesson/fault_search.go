@@ -15,17 +15,15 @@ import (
 	"redislab/tui/internal/step"
 )
 
-// openSearchMenu asks how much a search may break. The search has labs of its own, with the settings that this one began with.
+// openSearchMenu asks how much a search may break. The search has labs of its own, with the settings that this one
+// began with.
 func (m *Model) openSearchMenu() {
-	lang := m.common.Lang
-	if !m.run.isIdle() {
-		m.notice.say(i18n.NotPossibleNow)
-		return
+	var choices []choice
+	for i, label := range []kit.Text{i18n.FaultBudgetOneNode, i18n.FaultBudgetMinority, i18n.FaultBudgetUnlimited} {
+		search := func() tea.Cmd { return m.startFaultSearch(explore.Budgets()[i]) }
+		choices = append(choices, choice{label: label.In(m.common.Lang), pick: search})
 	}
-	m.menus.openChoiceMenu(i18n.FaultSearchTitle.In(lang), []string{i18n.FaultBudgetOneNode.In(lang), i18n.FaultBudgetMinority.In(lang), i18n.FaultBudgetUnlimited.In(lang)}, func(i int) tea.Cmd {
-		m.menus.closeAll()
-		return m.startFaultSearch(explore.Budgets()[i])
-	})
+	m.menus.offer(i18n.FaultSearchTitle.In(m.common.Lang), choices...)
 }
 
 func (m *Model) startFaultSearch(budget explore.Budget) tea.Cmd {

@@ -38,11 +38,10 @@ func (o *ownNodes) goTo(s kept.Start) tea.Cmd {
 }
 
 // openGoBackMenu asks where a hands-on lab should go back to.
-func (o *ownNodes) openGoBackMenu() {
+func (o *ownNodes) openGoBackMenu() tea.Cmd {
 	keeper, lang, step := o.keeper, o.common.Lang, o.step.Index()
 	if keeper == nil {
-		o.openCheckpointMenu()
-		return
+		return o.openCheckpointMenu()
 	}
 	starts := keeper.StepStarts(step)
 	none := i18n.GoBackNone.In(lang) // such lines stay, so that the others keep their numbers
@@ -51,35 +50,35 @@ func (o *ownNodes) openGoBackMenu() {
 	if before.Exists() {
 		undo = o.choiceFor(undo.label+i18n.Colon.In(lang)+o.stepLabel(before.Start()), before.Start())
 	}
-	earlier := choice{label: i18n.GoBackEarlier.In(lang), open: func() { o.openStepMenu(starts[:step]) }}
+	earlier := choice{label: i18n.GoBackEarlier.In(lang), next: func() tea.Cmd { return o.openStepMenu(starts[:step]) }}
 	if step == 0 {
 		earlier.whyNot = none
 	}
 	choices := []choice{
 		o.choiceFor(i18n.GoBackThisStep.In(lang), starts[step]), undo, earlier,
-		{label: i18n.GoBackAny.In(lang), open: o.openCheckpointMenu},
+		{label: i18n.GoBackAny.In(lang), next: o.openCheckpointMenu},
 	}
 	passed, selected := o.history.PassedBefore(starts[step]), 0
-	beganBroken := o.step.BeganBroken()
-	if beganBroken && passed.Exists() {
+	if o.step.BeganBroken() && passed.Exists() {
 		selected = len(choices)
 		choices = append(choices, o.choiceFor(i18n.GoBackPassed.In(lang), passed.Start()))
 	}
-	o.menus.offer(i18n.RewindTitle.In(lang), i18n.GoBackText.In(lang), choices)
-	o.menus.top().Cursor = selected
+	menu := o.menus.offer(i18n.RewindTitle.In(lang), choices...)
+	menu.Text, menu.Cursor = i18n.GoBackText.In(lang), selected
+	return nil
 }
 
-func (o *ownNodes) openStepMenu(starts []kept.Start) {
+func (o *ownNodes) openStepMenu(starts []kept.Start) tea.Cmd {
 	var choices []choice
 	for _, s := range starts {
 		choices = append(choices, o.choiceFor(o.stepLabel(s), s))
 	}
-	o.menus.offer(i18n.RewindTitle.In(o.common.Lang), "", choices)
-	o.menus.top().Cursor = len(choices) - 1
+	o.menus.offer(i18n.RewindTitle.In(o.common.Lang), choices...).Cursor = len(choices) - 1
+	return nil
 }
 
 // openCheckpointMenu offers all checkpoints, and new nodes. After a failed start, it selects the next older checkpoint.
-func (o *ownNodes) openCheckpointMenu() {
+func (o *ownNodes) openCheckpointMenu() tea.Cmd {
 	lang := o.common.Lang
 	all := o.history.List()
 	var choices []choice
@@ -94,8 +93,8 @@ func (o *ownNodes) openCheckpointMenu() {
 	if failed >= 0 {
 		choices[failed].note = fmt.Sprintf(i18n.CheckpointFailed.In(lang), savedAt(all[failed]))
 	}
-	o.menus.offer(i18n.CheckpointsTitle.In(lang), "", choices)
-	o.menus.top().Cursor = failed + 1
+	o.menus.offer(i18n.CheckpointsTitle.In(lang), choices...).Cursor = failed + 1
+	return nil
 }
 
 // maxStepLabelWidth leaves room for a checkpoint's time in a narrow terminal.

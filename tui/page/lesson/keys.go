@@ -211,11 +211,7 @@ func (m *Model) handleMenuKey(msg tea.KeyMsg) tea.Cmd {
 		m.menus.closeAll()
 		return m.handleAction(action)
 	}
-	cmd := m.menus.Update(msg)
-	if m.own.asksToMove && !m.menus.isOpen() {
-		return m.leaveNow()
-	}
-	return cmd
+	return m.menus.Update(msg)
 }
 
 // Interrupt handles ctrl+c. It cancels a command, clears the line or closes what is open. Otherwise it asks whether to
@@ -227,12 +223,12 @@ func (m *Model) Interrupt() tea.Cmd {
 		return page.Send(page.Quit{})
 	case m.menus.asksToLeave():
 		return m.own.saveOnLeaving(func() tea.Cmd { return page.Send(page.Quit{}) })
-	case m.own.asksToMove:
-		return m.leaveNow()
 	case m.panel.pager != nil:
 		m.panel.closePager()
 	case m.menus.isOpen():
+		cmd := m.menus.dismiss()
 		m.menus.closeAll()
+		return cmd
 	case m.inspector != nil:
 		return m.handleInspectorKey(tea.KeyMsg{Type: tea.KeyEsc})
 	case m.console.Cancel():

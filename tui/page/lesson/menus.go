@@ -23,7 +23,15 @@ func (m *menusModel) isOpen() bool { return len(m.stack) > 0 }
 
 func (m *menusModel) top() *openMenu { return &m.stack[len(m.stack)-1] }
 
-func (m *menusModel) closeTop() { m.stack = m.stack[:len(m.stack)-1] }
+// dismiss closes the menu on top without a choice.
+func (m *menusModel) dismiss() tea.Cmd {
+	onDismiss := m.top().onDismiss
+	m.stack = m.stack[:len(m.stack)-1]
+	if onDismiss == nil {
+		return nil
+	}
+	return onDismiss()
+}
 
 func (m *menusModel) closeAll() { m.stack = nil }
 
@@ -35,11 +43,22 @@ func (m *menusModel) Update(msg tea.KeyMsg) tea.Cmd {
 	m.top().Menu = menu
 	switch {
 	case picked == widget.MenuClosed || msg.Type == tea.KeyBackspace:
-		m.closeTop()
+		return m.dismiss()
 	case picked != widget.NothingPicked:
-		return m.top().onPick(picked)
+		return m.choose(m.top().choices[picked])
 	}
 	return nil
+}
+
+func (m *menusModel) choose(c choice) tea.Cmd {
+	if c.next != nil {
+		return c.next()
+	}
+	m.closeAll()
+	if c.pick == nil {
+		return nil
+	}
+	return c.pick()
 }
 
 // View draws the menu on top.
@@ -47,95 +66,73 @@ func (m *menusModel) View() []string {
 	return m.top().View(m.common.Theme, m.common.Width-4, m.common.Height-4)
 }
 
-// openMenu is a menu with the function that runs the choice.
+// openMenu is a menu with what its lines do.
 type openMenu struct {
 	widget.Menu
-	onPick       func(i int) tea.Cmd
-	asksToLeave  bool // it asks whether to leave the lesson
+	choices      []choice
+	asksToLeave  bool           // it asks whether to leave the lesson
+	onDismiss    func() tea.Cmd // nil if nothing follows when the learner doesn't choose
 	listsActions bool
-}
-
-func (m *menusModel) pushMenu(menu widget.Menu, pick func(i int) tea.Cmd) {
-	m.stack = append(m.stack, openMenu{Menu: menu, onPick: pick})
 }
 
 // menuShortcutKeys are the keys for the lines of a menu. They leave out q, which closes menus.
 const menuShortcutKeys = "123456789abcdefghijklmnoprstuvwxyz"
 
-// openChoiceMenu opens a menu.
-func (m *menusModel) openChoiceMenu(title string, labels []string, pick func(i int) tea.Cmd) {
-	items := make([]widget.MenuItem, len(labels))
-	for i, label := range labels {
-		items[i].Label = label
-	}
-	m.openNumberedMenu(title, items, pick)
-}
-
-// openNumberedMenu opens a menu whose lines have keys by their position.
-func (m *menusModel) openNumberedMenu(title string, items []widget.MenuItem, pick func(i int) tea.Cmd) {
-	for i := range items[:min(len(items), len(menuShortcutKeys))] {
-		items[i].Key = menuShortcutKeys[i : i+1]
-	}
-	m.pushMenu(widget.NewMenu(title, items), pick)
-}
-
-// choice is a line of a menu. It either closes all menus and calls pick, or opens a further menu.
+// choice is a line of a menu. Without a function, it only closes the menus.
 type choice struct {
+	key         string // "" for the key of its position
 	label, note string
-	whyNot      string // set if the line can't be chosen now
-	pick        func() tea.Cmd
-	open        func()
+	whyNot      string         // set if the line can't be chosen now
+	pick        func() tea.Cmd // runs after all menus have closed
+	next        func() tea.Cmd // runs with the menus open, so that it can add one from which esc returns
 }
 
-// offer opens a menu of choices below a text.
-func (m *menusModel) offer(title, text string, choices []choice) {
+// offer opens a menu, and returns it so that the caller can add a text or move the cursor.
+func (m *menusModel) offer(title string, choices ...choice) *openMenu {
 	items := make([]widget.MenuItem, len(choices))
 	for i, c := range choices {
-		items[i] = widget.MenuItem{Label: c.label, Note: c.note, DisabledReason: c.whyNot}
-	}
-	m.openNumberedMenu(title, items, func(i int) tea.Cmd {
-		if choices[i].open != nil {
-			choices[i].open()
-			return nil
+		if c.key == "" && i < len(menuShortcutKeys) {
+			c.key = menuShortcutKeys[i : i+1]
 		}
-		m.closeAll()
-		return choices[i].pick()
-	})
-	m.top().Text = text
+		items[i] = widget.MenuItem{Key: c.key, Label: c.label, Note: c.note, DisabledReason: c.whyNot}
+	}
+	m.stack = append(m.stack, openMenu{Menu: widget.NewMenu(title, items), choices: choices})
+	return m.top()
 }
 
-// askConfirmation opens a menu whose first line means yes.
-func (m *menusModel) askConfirmation(menu widget.Menu, yes func() tea.Cmd) {
-	m.pushMenu(menu, func(i int) tea.Cmd {
-		m.closeAll()
-		if i == 0 {
-			return yes()
-		}
-		return nil
-	})
+// ask is offer for a choice's next.
+func (m *menusModel) ask(title string, choices []choice) tea.Cmd {
+	m.offer(title, choices...)
+	return nil
+}
+
+// runs returns the pick of a choice that runs a command for the lab.
+func (m *menusModel) runs(line string) func() tea.Cmd {
+	return func() tea.Cmd { return m.runCommand(line) }
+}
+
+// yesOrNo returns the answers to a question.
+func (m *menusModel) yesOrNo(yes func() tea.Cmd) []choice {
+	lang := m.common.Lang
+	return []choice{{key: "y", label: i18n.Yes.In(lang), pick: yes}, {key: "n", label: i18n.No.In(lang)}}
 }
 
 func (m *menusModel) askToLeave(isPlayground, keepsNodes bool, leave func() tea.Cmd) {
-	lang := m.common.Lang
-	menu := m.common.ConfirmMenu(i18n.LeaveLessonConfirm.In(lang))
-	if m.run.visit.CannotResume {
-		menu = m.common.ConfirmMenu(i18n.LeaveForGoodConfirm.In(lang))
-	}
-	menu.Text = i18n.LeaveDiscards.In(lang)
-	if keepsNodes {
-		menu = m.common.ConfirmMenu(i18n.LeaveKeptConfirm.In(lang))
-	}
-	answers := []func() tea.Cmd{leave, func() tea.Cmd { return nil }}
-	if isPlayground {
-		menu = m.common.ConfirmMenu(i18n.PlaygroundLeaveConfirm.In(lang))
+	lang, answers := m.common.Lang, m.yesOrNo(leave)
+	question, text := i18n.LeaveLessonConfirm, i18n.LeaveDiscards.In(lang)
+	switch {
+	case isPlayground:
+		question, text = i18n.PlaygroundLeaveConfirm, ""
+	case keepsNodes:
+		question, text = i18n.LeaveKeptConfirm, ""
+	case m.run.visit.CannotResume:
+		question = i18n.LeaveForGoodConfirm
 	}
 	if isPlayground && m.common.CanKeepRunning {
-		menu.Items = append(menu.Items, widget.MenuItem{Key: "k", Label: i18n.KeepRunningChoice.In(lang), Note: i18n.KeepRunningNote.In(lang)})
-		answers = append(answers, func() tea.Cmd { return page.Send(page.QuitKeepingLab{}) })
+		keep := func() tea.Cmd { return page.Send(page.QuitKeepingLab{}) }
+		label, note := i18n.KeepRunningChoice.In(lang), i18n.KeepRunningNote.In(lang)
+		answers = append(answers, choice{key: "k", label: label, note: note, pick: keep})
 	}
-	m.pushMenu(menu, func(i int) tea.Cmd {
-		m.closeAll()
-		return answers[i]()
-	})
-	m.top().asksToLeave = true
+	menu := m.offer(question.In(lang), answers...)
+	menu.Text, menu.asksToLeave = text, true
 }

@@ -28,10 +28,9 @@ type ownNodes struct {
 	page   labPage
 
 	ownStart
-	keeper     *kept.Keeper // nil while no lab runs
-	isSaving   bool         // the page waits for a save
-	heldKeys   []tea.KeyMsg // pressed meanwhile
-	asksToMove bool         // no lab starts until the learner has answered: see ask_first.go
+	keeper   *kept.Keeper // nil while no lab runs
+	isSaving bool         // the page waits for a save
+	heldKeys []tea.KeyMsg // pressed meanwhile
 }
 
 // labPage is what ownNodes needs of the page.
@@ -197,11 +196,11 @@ func (o *ownNodes) endSave(r saveRequest, err error) tea.Cmd {
 		return r.then()
 	}
 	o.page.makeRoomForMenu()
-	o.menus.offer(i18n.NotSavedTitle.In(lang), say.In(lang, err), []choice{
-		{label: i18n.Retry.In(lang), pick: func() tea.Cmd { return o.saveFirst(r) }},
-		{label: i18n.NotSavedStay.In(lang), pick: func() tea.Cmd { return nil }},
-		{label: without.In(lang), pick: giveUp},
-	})
+	menu := o.menus.offer(i18n.NotSavedTitle.In(lang),
+		choice{label: i18n.Retry.In(lang), pick: func() tea.Cmd { return o.saveFirst(r) }},
+		choice{label: i18n.NotSavedStay.In(lang)},
+		choice{label: without.In(lang), pick: giveUp})
+	menu.Text = say.In(lang, err)
 	return nil
 }
 
@@ -294,10 +293,6 @@ func (o *ownNodes) canPlay() bool { return o.areKept() && o.step.IsFinished() }
 
 // play opens a copy of the learner's nodes in the playground.
 func (o *ownNodes) play() tea.Cmd {
-	if !o.canPlay() {
-		o.notice.say(i18n.PlayAfterLastStep)
-		return nil
-	}
 	keeper := o.keeper
 	o.isSaving = true
 	return o.run.withSpinner(func() tea.Msg {

@@ -6,18 +6,18 @@ import (
 	"redislab/tui/widget"
 )
 
-// panelView is what the panel shows. Each view has an action that opens and closes it.
-type panelView int
+// panelView is what the panel shows. Its value is the action that opens and closes it.
+type panelView page.Action
 
 const (
-	noPanel panelView = iota
-	eventList
-	failoverLanes
-	beliefGrid      // which node believes what in a cluster
-	slotMap         // has keys of its own
-	replicationView // the flow of changes from masters to replicas
-	causeList
-	programFigures
+	noPanel         = panelView(page.NoAction)
+	eventList       = panelView(page.ToggleEvents)
+	failoverLanes   = panelView(page.ToggleFailoverLanes)
+	beliefGrid      = panelView(page.ToggleBeliefs)         // which node believes what in a cluster
+	slotMap         = panelView(page.ToggleSlots)           // has keys of its own
+	replicationView = panelView(page.ToggleReplicationView) // the flow of changes from masters to replicas
+	causeList       = panelView(page.ToggleCauses)
+	programFigures  = panelView(page.ToggleProgram)
 )
 
 // projectorState says whether the view for a wall is on.

@@ -42,26 +42,23 @@ func (m *Model) restart(again restartMsg) tea.Cmd {
 }
 
 // askWhatToRestart asks whether to restart the step or the whole lesson.
-func (m *Model) askWhatToRestart() {
-	lang := m.common.Lang
-	if m.step.Lesson().Free {
-		m.openRewindMenu()
-		return
+func (m *Model) askWhatToRestart() tea.Cmd {
+	switch {
+	case m.step.Lesson().Free:
+		return m.openRewindMenu()
+	case m.own.areKept():
+		return m.own.openGoBackMenu()
 	}
-	if m.own.areKept() {
-		m.own.openGoBackMenu()
-		return
+	restart := func(label kit.Text, wholeLesson bool) choice {
+		return choice{label: label.In(m.common.Lang), pick: func() tea.Cmd {
+			m.step.feed(step.TryAlone) // the learner wants to try it without the lab's help
+			return m.Close(restartMsg{wholeLesson: wholeLesson})
+		}}
 	}
-	m.menus.openChoiceMenu(i18n.RestartMenuTitle.In(lang), []string{i18n.RestartStep.In(lang), i18n.RestartLesson.In(lang)}, func(i int) tea.Cmd {
-		m.menus.closeAll()
-		m.step.feed(step.TryAlone) // the learner wants to try it without the lab's help
-		if i == 0 {
-			return m.resetStep()
-		}
-		// A challenge has only one step, and hints already given still count.
-		return m.Close(restartMsg{wholeLesson: !m.step.Lesson().Challenge})
-	})
-	m.menus.top().Text = i18n.RestartDiscards.In(lang)
+	// A challenge has only one step, and hints already given still count.
+	choices := []choice{restart(i18n.RestartStep, false), restart(i18n.RestartLesson, !m.step.Lesson().Challenge)}
+	m.menus.offer(i18n.RestartMenuTitle.In(m.common.Lang), choices...).Text = i18n.RestartDiscards.In(m.common.Lang)
+	return nil
 }
 
 // resetOrAsk resets a step that can't go on. It asks first if that can't be undone, or may not go back far enough.
@@ -69,6 +66,5 @@ func (m *Model) resetOrAsk() tea.Cmd {
 	if m.own.areKept() && !m.step.MustGoBack() {
 		return m.resetStep()
 	}
-	m.askWhatToRestart()
-	return nil
+	return m.askWhatToRestart()
 }

@@ -7,7 +7,6 @@ import (
 
 	"redislab/lab"
 	"redislab/tui/i18n"
-	"redislab/tui/widget"
 )
 
 // The menu's reshard is large enough to see in the slot bar, and slow enough to watch.
@@ -18,10 +17,8 @@ const (
 
 // reshardItem returns the line of the faults menu that moves slots from one master to another.
 func (m *menusModel) reshardItem() faultMenuItem {
-	item := faultMenuItem{label: i18n.FaultReshard.In(m.common.Lang), askMore: func(string) tea.Cmd {
-		m.askReshard()
-		return nil
-	}}
+	item := faultMenuItem{label: i18n.FaultReshard.In(m.common.Lang)}
+	item.askMore = func(string) tea.Cmd { return m.askReshard() }
 	item.Menu.Key, item.Menu.Note = "e", i18n.FaultReshardNote
 	if len(m.runningMasters()) < 2 {
 		item.disabledReason = i18n.NotPossibleNow.In(m.common.Lang)
@@ -39,30 +36,29 @@ func (m *menusModel) runningMasters() (ids []string) {
 }
 
 // askReshard asks for the master that gives slots, and then for the one that gets them.
-func (m *menusModel) askReshard() {
+func (m *menusModel) askReshard() tea.Cmd {
 	slotsOf := map[string]int{}
 	for _, o := range m.seen.view.SlotMap() {
 		slotsOf[o.Node] += o.Last - o.First + 1
 	}
 	lang, masters := m.common.Lang, m.runningMasters()
-	list := func(isPossible func(id string) bool) []widget.MenuItem {
-		items := make([]widget.MenuItem, len(masters))
-		for i, id := range masters {
-			items[i] = widget.MenuItem{Label: id, Note: fmt.Sprintf(i18n.ReshardSlotCountFmt.In(lang), slotsOf[id])}
+	askMaster := func(title string, isPossible func(id string) bool, next func(id string) tea.Cmd) tea.Cmd {
+		var choices []choice
+		for _, id := range masters {
+			c := choice{label: id, note: fmt.Sprintf(i18n.ReshardSlotCountFmt.In(lang), slotsOf[id])}
+			c.next = func() tea.Cmd { return next(id) }
 			if !isPossible(id) {
-				items[i].DisabledReason = i18n.NotPossibleNow.In(lang)
+				c.whyNot = i18n.NotPossibleNow.In(lang)
 			}
+			choices = append(choices, c)
 		}
-		return items
+		return m.ask(title, choices)
 	}
-	sources := list(func(id string) bool { return slotsOf[id] > 0 })
-	m.openNumberedMenu(i18n.ReshardAskSource.In(lang), sources, func(i int) tea.Cmd {
-		from := masters[i]
-		count := min(menuReshardSlots, slotsOf[from])
-		targets := list(func(id string) bool { return id != from })
-		m.openNumberedMenu(fmt.Sprintf(i18n.ReshardAskTargetFmt.In(lang), count), targets, func(j int) tea.Cmd {
-			return m.injectFault(fmt.Sprintf("reshard %d %s %s over %s", count, from, masters[j], menuReshardDuration))
+	hasSlots := func(id string) bool { return slotsOf[id] > 0 }
+	return askMaster(i18n.ReshardAskSource.In(lang), hasSlots, func(from string) tea.Cmd {
+		count, isOther := min(menuReshardSlots, slotsOf[from]), func(id string) bool { return id != from }
+		return askMaster(fmt.Sprintf(i18n.ReshardAskTargetFmt.In(lang), count), isOther, func(to string) tea.Cmd {
+			return m.injectFault(fmt.Sprintf("reshard %d %s %s over %s", count, from, to, menuReshardDuration))
 		})
-		return nil
 	})
 }

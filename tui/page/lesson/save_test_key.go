@@ -19,10 +19,6 @@ type testSavedMsg struct {
 
 // saveTest saves everything that was done as a Go test. It works in the background, since copying the lab takes a second or more.
 func (m *stepModel) saveTest() tea.Cmd {
-	if !m.run.isIdle() {
-		m.notice.say(i18n.NotPossibleNow)
-		return nil
-	}
 	m.notice.say(i18n.TestSaving)
 	ctx, session, lang, isGuest := m.run.ctx, m.run.session, m.common.Lang, m.common.IsGuest
 	return m.run.tagWithSession(func() tea.Msg {
