@@ -12,7 +12,7 @@ import (
 // recordIfChanged adds a line to the record if something has happened in the current step since its last line. Each
 // Tick calls it, so that a program that is killed loses nothing.
 func (m *Machine) recordIfChanged() {
-	if h := m.state().effort; h.startedAt.IsZero() || m.phase == closing {
+	if m.state().effort.startedAt.IsZero() || m.phase == closing {
 		return
 	}
 	before, now := m.state().effort.recorded, m.currentAttempt()

@@ -253,9 +253,7 @@ func (m *Model) do(action page.Action, msg tea.KeyMsg) tea.Cmd {
 			m.hints = min(m.hints+1, len(m.exercises[m.current].Hints))
 		}
 		m.show(action)
-	case page.SolveStep:
-		m.show(action)
-	case page.UpgradeTests:
+	case page.SolveStep, page.UpgradeTests:
 		m.show(action)
 	case page.PlayRun:
 		if m.canPlay() {

@@ -166,10 +166,8 @@ func (m *stageModel) advanceReplay() tea.Cmd {
 	case d.ticks < ticksPerBeat-1:
 		d.ticks++
 	case d.paused:
-	case d.frameIndex+1 < len(d.frames):
-		d.frameIndex, d.ticks = d.frameIndex+1, 0
 	default:
-		d.showsFrame = false
+		return m.showNextBeat()
 	}
 	return m.syncLabClock()
 }
@@ -274,7 +272,7 @@ func (m *stageModel) skipReplay() tea.Cmd {
 	return m.syncLabClock()
 }
 
-// showNextBeat ends the frame on the screen early.
+// showNextBeat ends the frame on the screen.
 func (m *stageModel) showNextBeat() tea.Cmd {
 	d := &m.replay
 	if d.frameIndex+1 < len(d.frames) {

@@ -80,12 +80,6 @@ func (m *eventsModel) eventDetails(e lab.Event, node, w int) []string {
 	return append(lines, widget.Indent("    ", widget.WrapStyled(m.common.Theme.Faint, m.seen.replaceRunIDs(formatFields(more)), max(1, w-4)))...)
 }
 
-// toggleEventDetails switches between full events and one line each. It scrolls to the newest events.
-func (m *eventsModel) toggleEventDetails(full bool) {
-	m.showDetails = full
-	m.panel.offset = offsetAtEnd
-}
-
 func (m *eventsModel) eventLine(e lab.Event, node int) string {
 	t := m.common.Theme
 	at := fmt.Sprintf("%+8.3fs", e.At.Sub(m.seen.startTime).Seconds())

@@ -14,6 +14,7 @@ import (
 	"redislab/tui/internal/step"
 	"redislab/tui/internal/transcript"
 	"redislab/tui/page"
+	"redislab/tui/widget"
 )
 
 // Model is the page. It lays its parts out and passes keys and messages to them. A step's progress belongs to
@@ -137,8 +138,15 @@ func (m *Model) CancelBackgroundWork() {
 
 // Update handles messages. It drops those of older sessions.
 func (m *Model) Update(msg tea.Msg) tea.Cmd {
-	if cmd, ok := m.handleTerminal(msg); ok {
-		return cmd
+	switch msg := msg.(type) {
+	case tea.WindowSizeMsg:
+		m.SetSize()
+		return nil
+	case page.LangSwitched:
+		m.SetLang()
+		return nil
+	case widget.Pointer:
+		return tea.Batch(m.point(msg), m.step.feed(step.Tick))
 	}
 	return tea.Batch(m.dispatch(msg), m.console.send(), m.step.feed(step.Tick))
 }
@@ -192,7 +200,6 @@ func (m *Model) handle(msg tea.Msg) tea.Cmd {
 		return m.step.feed(msg)
 	case testSavedMsg:
 		m.showSavedTest(msg)
-		return nil
 	case dockerOffer:
 		m.step.docker = msg
 	case viewMsg:

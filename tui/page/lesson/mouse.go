@@ -5,7 +5,6 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"redislab/tui/internal/step"
 	"redislab/tui/topo"
 	"redislab/tui/widget"
 )
@@ -20,11 +19,7 @@ type (
 // wheelLines is how far one turn of the wheel scrolls a text.
 const wheelLines = 3
 
-// Point handles the wheel, and clicks that stand for no key.
-func (m *Model) Point(p widget.Pointer) tea.Cmd {
-	return tea.Batch(m.point(p), m.step.feed(step.Tick))
-}
-
+// point handles the wheel, and clicks that stand for no key.
 func (m *Model) point(p widget.Pointer) tea.Cmd {
 	if p.Scroll != 0 {
 		return m.turnWheel(p)

@@ -21,7 +21,7 @@ import (
 func (d *driver) click(text string) {
 	d.t.Helper()
 	x, y := golden.Find(d.t, d.m.View(), text)
-	d.run(d.m.Point(d.common.Theme.Locate(d.m.View, x, y)))
+	d.run(d.m.Update(d.common.Theme.Locate(d.m.View, x, y)))
 }
 
 func (d *driver) mustShow(texts ...string) {

@@ -5,7 +5,6 @@ import (
 
 	"redislab/tui/i18n"
 	"redislab/tui/page"
-	"redislab/tui/widget"
 )
 
 // Traits implements page.Page.
@@ -25,19 +24,4 @@ func (m *Model) HandleKey(key tea.KeyMsg) tea.Cmd {
 		return m.Interrupt()
 	}
 	return m.Update(key)
-}
-
-// handleTerminal takes the size, the language and the mouse. ok is false for other messages.
-func (m *Model) handleTerminal(msg tea.Msg) (cmd tea.Cmd, ok bool) {
-	switch msg := msg.(type) {
-	case tea.WindowSizeMsg:
-		m.SetSize()
-		return nil, true
-	case page.LangSwitched:
-		m.SetLang()
-		return nil, true
-	case widget.Pointer:
-		return m.Point(msg), true
-	}
-	return nil, false
 }

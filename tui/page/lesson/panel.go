@@ -156,7 +156,7 @@ func (m *Model) handlePanelKey(key string) bool {
 	case key == "pgdown" && !l.isBeside:
 		m.scrollPanel(h - 1)
 	case m.panel.view == eventList && (key == "right" || key == "left"):
-		m.events.toggleEventDetails(key == "right")
+		m.events.showDetails, m.panel.offset = key == "right", offsetAtEnd
 	default:
 		return m.events.handleAxisKey(key, w)
 	}
