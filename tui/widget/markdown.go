@@ -96,19 +96,14 @@ func styleFor(t *Theme) ansi.StyleConfig {
 // collapseBlankLines trims the ends of lines. It reduces several blank lines to one and removes those at both ends.
 func collapseBlankLines(lines []string) []string {
 	var out []string
-	blank := true
 	for _, l := range lines {
-		l = strings.TrimRight(l, " ")
-		if Width(strings.TrimSpace(l)) == 0 {
-			if !blank {
-				out = append(out, "")
-			}
-			blank = true
-			continue
+		if Width(strings.TrimSpace(l)) > 0 {
+			out = append(out, strings.TrimRight(l, " "))
+		} else if len(out) > 0 && out[len(out)-1] != "" {
+			out = append(out, "")
 		}
-		out, blank = append(out, l), false
 	}
-	for len(out) > 0 && out[len(out)-1] == "" {
+	if len(out) > 0 && out[len(out)-1] == "" {
 		out = out[:len(out)-1]
 	}
 	return out
