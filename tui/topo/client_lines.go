@@ -33,7 +33,7 @@ func (d drawer) clientLine(c view.ClientView, p pulse) string {
 	case to == "":
 		to = i18n.TopoCluster.In(d.lang)
 	}
-	arrow, style, text := p.drawOn("────")+"▶", d.theme.Good, fmt.Sprintf(i18n.TopoCommandsSentFmt.In(d.lang), c.Sent)
+	arrow, style, text := p.arrow(), d.theme.Good, fmt.Sprintf(i18n.TopoCommandsSentFmt.In(d.lang), c.Sent)
 	if !c.Since.IsZero() {
 		lasts := max(0, d.view.At.Sub(c.Since).Seconds())
 		arrow, style, text = "╌╌╌╌╳", d.theme.Bad, fmt.Sprintf(i18n.TopoWriteOutageFmt.In(d.lang), lasts, c.Tries)
@@ -47,7 +47,7 @@ func (d drawer) clientLine(c view.ClientView, p pulse) string {
 		if s.Kind != c.Load {
 			continue
 		}
-		arrow, style = p.drawOn("────")+"▶", d.theme.Good // a program's line has the figures of the Program pane
+		arrow, style = p.arrow(), d.theme.Good // a program's line has the figures of the Program pane
 		text = s.Summary().In(d.lang)
 		if s.Without > 0 {
 			arrow, style = "╌╌╌╌╳", d.theme.Bad

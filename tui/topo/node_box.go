@@ -147,9 +147,9 @@ func (d drawer) stateStyle(n view.NodeView) (glyph string, style lipgloss.Style,
 		word = d.Evidence.Marks[n.ID]
 	}
 	switch {
-	case n.State == view.StateUp && n.Silent && d.Evidence != nil:
+	case n.IsUnread() && d.Evidence != nil:
 		return "⚠", t.Warn, word
-	case n.State == view.StateUp && n.Silent && d.FromOutside && n.Error != "":
+	case n.IsUnread() && d.FromOutside && n.Error != "":
 		return "?", t.Warn, n.Error
 	case n.IsUnread():
 		return "?", t.Warn, i18n.WhyUnread(n).In(d.lang)
@@ -173,7 +173,7 @@ func (d drawer) stateStyle(n view.NodeView) (glyph string, style lipgloss.Style,
 
 // wantsPassword reports whether a node runs, but tells nothing without a password.
 func wantsPassword(n view.NodeView) bool {
-	return n.State == view.StateUp && n.Silent && strings.Contains(n.Error, "NOAUTH")
+	return n.IsUnread() && strings.Contains(n.Error, "NOAUTH")
 }
 
 // abnormalState returns a node's state if it is not simply running, or else "".

@@ -140,7 +140,7 @@ func (d drawer) clusterWarningLines() []string {
 func (d drawer) clusterStateLines() []string {
 	down, running := 0, 0
 	for _, n := range d.view.WithoutOutsiders().Nodes {
-		if n.Cluster != nil && n.Answers() && len(n.Cluster.Members) > 1 { // nodes that have not joined don't count
+		if hasMet(n) && n.Answers() { // nodes that have not joined don't count
 			if running++; !n.Cluster.OK {
 				down++
 			}

@@ -51,7 +51,7 @@ func (s *Stage) updateShards(v view.View) {
 	}
 	for _, n := range data {
 		if _, known := s.shardByNode[n.ID]; !known && n.MasterID == "" || known && s.hasLeftShard(n, data) {
-			s.shardByNode[n.ID] = s.freeShardNumber()
+			s.shardByNode[n.ID] = firstUnused(s.shardByNode)
 		}
 	}
 	for range data { // once for each link of a chain
@@ -64,7 +64,7 @@ func (s *Stage) updateShards(v view.View) {
 	}
 	for _, n := range data {
 		if _, known := s.shardByNode[n.ID]; !known { // nodes that follow each other in a circle
-			s.shardByNode[n.ID] = s.freeShardNumber()
+			s.shardByNode[n.ID] = firstUnused(s.shardByNode)
 		}
 	}
 	s.updateHues()
@@ -94,21 +94,16 @@ func (s *Stage) orderShardsBySlots(v view.View) {
 // replicas leave gaps in them.
 func (s *Stage) updateHues() {
 	shards := slices.Compact(slices.Sorted(maps.Values(s.shardByNode)))
-	hues, isUsed := map[int]int{}, map[int]bool{}
+	hues := map[int]int{}
 	for _, shard := range shards {
 		if hue, ok := s.hueByShard[shard]; ok {
-			hues[shard], isUsed[hue] = hue, true
+			hues[shard] = hue
 		}
 	}
-	free := 0
 	for _, shard := range shards {
-		if _, ok := hues[shard]; ok {
-			continue
+		if _, ok := hues[shard]; !ok {
+			hues[shard] = firstUnused(hues)
 		}
-		for isUsed[free] {
-			free++
-		}
-		hues[shard], isUsed[free] = free, true
 	}
 	s.hueByShard = hues
 }
@@ -121,8 +116,9 @@ func (s *Stage) hasLeftShard(n view.NodeView, nodes []view.NodeView) bool {
 	})
 }
 
-func (s *Stage) freeShardNumber() (number int) {
-	for used := slices.Collect(maps.Values(s.shardByNode)); slices.Contains(used, number); {
+// firstUnused returns the lowest number, from 0 on, that is not a value of the map.
+func firstUnused[K comparable](numbers map[K]int) (number int) {
+	for used := slices.Collect(maps.Values(numbers)); slices.Contains(used, number); {
 		number++
 	}
 	return number

@@ -57,12 +57,11 @@ func (p pulse) withCount(count int64, now time.Time) pulse {
 	return p
 }
 
-// drawOn puts the sign on a link's cells, at one of up to four positions. On a single cell it blinks.
-func (p pulse) drawOn(cells string) string {
-	symbols := []rune(cells)
-	places := max(2, min(4, len(symbols)))
-	if at := (p.step%places*len(symbols) + places - 1) / places; p.visible && at < len(symbols) {
-		symbols[at] = pulseSymbol
+// arrow returns the arrow of a client's link, with the sign on one of the four cells before its head.
+func (p pulse) arrow() string {
+	symbols := []rune("────▶")
+	if p.visible {
+		symbols[p.step%4] = pulseSymbol
 	}
 	return string(symbols)
 }
