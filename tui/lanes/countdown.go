@@ -42,7 +42,7 @@ func earliestTimeout(v view.View) (first view.Reason) {
 // nodeReasons lists a running node's reasons not to replace a master, for all masters.
 func nodeReasons(n view.NodeView) (list []view.Reason) {
 	switch {
-	case n.State != view.StateUp || n.Silent:
+	case !n.Answers():
 	case n.Sentinel != nil:
 		for _, w := range n.Sentinel.Masters {
 			list = append(list, w.Why...)

@@ -17,7 +17,9 @@ import (
 func Draw(fs []view.Failover, v view.View, t *widget.Theme, lang i18n.Lang, width int) []string {
 	d := drawer{v, t, lang, width}
 	var lines []string
-	for i, s := range failoverModels(fs, v) {
+	for i, f := range fs {
+		s := newFailoverModel(f, v)
+		s.isLatest = !slices.ContainsFunc(fs[i+1:], func(later view.Failover) bool { return later.Master == f.Master })
 		if i > 0 {
 			lines = append(lines, "")
 		}
@@ -98,25 +100,17 @@ func wasAbandoned(s failoverModel) bool {
 	if s.inProgress() {
 		return false
 	}
-	for _, st := range slices.Backward(s.Stages) {
-		switch st.Name {
-		case view.StageAbort, view.StageBack:
-			return true
-		case view.StageTry, view.StageSDown:
-			return false
-		}
-	}
-	return false
+	last, _ := s.lastStage(view.StageAbort, view.StageBack, view.StageTry, view.StageSDown)
+	return last.Name == view.StageAbort || last.Name == view.StageBack
 }
 
 // table draws the rows. If there is not enough room, it first reduces the space between columns and then cuts names.
 func (d drawer) table(cols []column, rows []lane) []string {
-	name := 0
 	var ids []string
 	for _, r := range rows {
 		ids = append(ids, r.id)
-		name = max(name, widget.Width(r.id))
 	}
+	name := widget.MaxWidth(ids)
 	widths, all := make([]int, len(cols)), 0
 	for i, c := range cols {
 		widths[i] = widget.Width(c.heading(d.lang))

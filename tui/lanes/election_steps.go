@@ -133,7 +133,7 @@ func (e Election) WithoutStale(v view.View) Election {
 	suspects := v.Suspects()
 	i := slices.IndexFunc(suspects, func(s view.Suspect) bool { return s.Node == e.OldMaster })
 	switch {
-	case e.HasPromoted() && (e.IsOver || slices.ContainsFunc(v.Nodes, func(n view.NodeView) bool { return n.ID == e.NewMaster && n.State == view.StateUp })):
+	case e.HasPromoted() && (e.IsOver || v.Node(e.NewMaster).State == view.StateUp):
 	case e.IsOver && len(e.Beats) > 0 && e.Beats[len(e.Beats)-1].Name == view.StageBack:
 	case i < 0 || suspects[i].Condition == view.ConditionRunning && !(suspects[i].Replacing() && e.HasBeat(view.StageTry)):
 		e.Beats = nil
@@ -231,7 +231,7 @@ func (s failoverModel) votesNeeded(candidate string) (needed int) {
 // isMaster reports whether a node says that it is a master, or can no longer say anything.
 func (s failoverModel) isMaster(id string) bool {
 	return slices.ContainsFunc(s.view.Nodes, func(n view.NodeView) bool {
-		return n.ID == id && (n.Role == view.Master || n.State != view.StateUp || n.Silent)
+		return n.ID == id && (n.Role == view.Master || !n.Answers())
 	})
 }
 

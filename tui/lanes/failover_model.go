@@ -21,15 +21,6 @@ type failoverModel struct {
 	isLatest             bool   // there is no later failover of the same master
 }
 
-func failoverModels(fs []view.Failover, v view.View) (all []failoverModel) {
-	for i, f := range fs {
-		s := newFailoverModel(f, v)
-		s.isLatest = !slices.ContainsFunc(fs[i+1:], func(later view.Failover) bool { return later.Master == f.Master })
-		all = append(all, s)
-	}
-	return all
-}
-
 // inProgress reports whether a node works on the failover now. Events cannot tell: a candidate that dies reports nothing.
 func (s failoverModel) inProgress() bool {
 	for _, x := range s.view.Suspects() {
@@ -40,10 +31,10 @@ func (s failoverModel) inProgress() bool {
 	return false
 }
 
-// lastStage returns the latest stage with the given name; false if there is none.
-func (s failoverModel) lastStage(name string) (view.Stage, bool) {
+// lastStage returns the latest stage with one of the names; false if there is none.
+func (s failoverModel) lastStage(names ...string) (view.Stage, bool) {
 	for _, st := range slices.Backward(s.Stages) {
-		if st.Name == name {
+		if slices.Contains(names, st.Name) {
 			return st, true
 		}
 	}

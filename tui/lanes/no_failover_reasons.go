@@ -107,9 +107,8 @@ func (d drawer) labelLines(nodes, texts []string) []string {
 	var lines []string
 	for i, text := range texts {
 		head := d.theme.Bold.Render(widget.FitWidth(nodes[i], width)) + "  "
-		for _, l := range widget.WrapLines(text, max(8, d.width-width-2)) {
-			lines = append(lines, widget.Truncate(head+l, d.width))
-			head = strings.Repeat(" ", width+2)
+		for _, l := range widget.Indent(head, widget.WrapLines(text, max(8, d.width-width-2))) {
+			lines = append(lines, widget.Truncate(l, d.width))
 		}
 	}
 	return lines
