@@ -29,11 +29,12 @@ type dispute struct {
 // findDisputes lists the disputes in the order of the lab's nodes.
 func findDisputes(v view.View) []dispute {
 	var out []dispute
+	observers := view.ClusterNodes(v)
 	for _, about := range v.Nodes {
 		var claims []sharedClaim
-		for _, n := range v.Nodes {
+		for _, n := range observers {
 			m := n.Cluster.Member(about.ID)
-			if !isResponding(n) || m == nil || m.Health == view.HealthHandshake {
+			if m == nil || m.Health == view.HealthHandshake {
 				continue
 			}
 			c := claimOf(*m)
@@ -68,9 +69,4 @@ func disagreesWithMajority(all []dispute, by, about string) bool {
 	return slices.ContainsFunc(all, func(d dispute) bool {
 		return d.subjectNode == about && slices.ContainsFunc(d.claims[1:], func(h sharedClaim) bool { return slices.Contains(h.claimants, by) })
 	})
-}
-
-// isResponding reports whether the node currently says what it believes.
-func isResponding(n view.NodeView) bool {
-	return n.State == view.StateUp && !n.Silent && n.Cluster != nil
 }

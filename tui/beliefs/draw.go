@@ -38,8 +38,8 @@ func Draw(v view.View, t *widget.Theme, lang i18n.Lang, width int) []string {
 // HasDisagreement reports whether there is something to see: a node that another one gets no reply from, or one about which the nodes
 // disagree.
 func HasDisagreement(v view.View) bool {
-	return len(findDisputes(v)) > 0 || slices.ContainsFunc(v.Nodes, func(n view.NodeView) bool {
-		return isResponding(n) && slices.ContainsFunc(n.Cluster.Members, func(m view.Member) bool { return m.Health != view.HealthOK })
+	return len(findDisputes(v)) > 0 || slices.ContainsFunc(view.ClusterNodes(v), func(n view.NodeView) bool {
+		return slices.ContainsFunc(n.Cluster.Members, func(m view.Member) bool { return m.Health != view.HealthOK })
 	})
 }
 
@@ -113,7 +113,7 @@ func (d drawer) rows(level int) [][]string {
 func (d drawer) row(n view.NodeView, level int) []string {
 	name := d.theme.Bold.Render(n.ID)
 	switch {
-	case n.State == view.StateUp && n.Silent, n.State == view.StateUp && n.Cluster == nil:
+	case n.IsUnread(), n.State == view.StateUp && n.Cluster == nil:
 		return []string{name, d.theme.Warn.Render("? " + i18n.TopoNoAnswer.In(d.lang))}
 	case n.State == view.StatePaused:
 		return []string{name, d.theme.Warn.Render("‖ " + i18n.NodeStateNames[n.State].In(d.lang))}

@@ -174,10 +174,7 @@ func (v migration) inProgress() bool { return v.migrating || v.importing }
 
 func (m *Model) currentMigration() migration {
 	var mv migration
-	for _, n := range m.view.Nodes {
-		if n.Cluster == nil || n.State != view.StateUp || n.Silent {
-			continue
-		}
+	for _, n := range view.ClusterNodes(m.view) {
 		for _, o := range n.Cluster.Open {
 			if o.Slot == m.cursorSlot {
 				mv.from, mv.to = o.From, o.To
