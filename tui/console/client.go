@@ -44,9 +44,6 @@ type Client struct {
 // NewClient returns a client. It connects when the first command is sent.
 func NewClient(addr string, dial Dialer) *Client { return &Client{addr: addr, dial: dial} }
 
-// Prompt returns the prompt of redis-cli: address, database, open transaction.
-func (c *Client) Prompt() string { return c.promptState.Prompt(c.addr) }
-
 // Close closes the connection. A call in progress then ends with an error.
 func (c *Client) Close() {
 	c.mu.Lock()
@@ -128,18 +125,15 @@ func (c *Client) psync(args []string) (resp.Value, error) {
 		return resp.Value{}, err
 	}
 	for { // the master sends empty lines to keep the connection alive while it creates its snapshot
-		b, err := c.r.ReadByte()
+		next, err := c.r.Peek(1)
 		if err != nil {
 			return resp.Value{}, err
 		}
-		if b != '\n' {
-			break
+		if next[0] != '\n' {
+			return resp.ReadValue(c.r)
 		}
+		_, _ = c.r.Discard(1) // Peek has buffered it
 	}
-	if err := c.r.UnreadByte(); err != nil {
-		return resp.Value{}, err
-	}
-	return resp.ReadValue(c.r)
 }
 
 var errConnect = errors.New("connect")
@@ -154,8 +148,7 @@ func rootCause(err error) string {
 	if errors.As(err, new(syscall.Errno)) {
 		return syserr.Text(err)
 	}
-	var op *net.OpError
-	if errors.As(err, &op) {
+	if op, ok := errors.AsType[*net.OpError](err); ok {
 		err = op.Err
 	}
 	s := err.Error()
@@ -279,7 +272,6 @@ func (c *Client) skipsReply(args []string) bool {
 		c.repliesOff = false
 	case "off":
 		c.repliesOff = true
-		return true
 	case "skip":
 		return true
 	}

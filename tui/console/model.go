@@ -294,14 +294,15 @@ func (m Model) handleDone(msg DoneMsg) (Model, tea.Cmd) {
 		return m.runQueued()
 	}
 	m.queuedLines = nil
-	ctx, cancel := context.WithCancel(context.Background())
-	m.busyTargetID, m.cancel, m.streaming = msg.Target, cancel, true
-	return m, m.readStreamCmd(ctx, msg.Target, msg.filter)
+	m.busyTargetID, m.streaming = msg.Target, true
+	return m.readStream(msg.Target, msg.filter)
 }
 
-func (m Model) readStreamCmd(ctx context.Context, target string, filter replyFilter) tea.Cmd {
+func (m Model) readStream(target string, filter replyFilter) (Model, tea.Cmd) {
+	ctx, cancel := context.WithCancel(context.Background())
+	m.cancel = cancel
 	c := m.clients[target]
-	return func() tea.Msg {
+	return m, func() tea.Msg {
 		out, err := c.Next(ctx)
 		return streamMsg{target, out, err, filter}
 	}
@@ -317,9 +318,7 @@ func (m Model) handleStream(msg streamMsg) (Model, tea.Cmd) {
 		m.Print(m.texts.GivenUp)
 		return m.runQueued()
 	}
-	ctx, cancel := context.WithCancel(context.Background())
-	m.cancel = cancel
-	return m, m.readStreamCmd(ctx, msg.target, msg.filter)
+	return m.readStream(msg.target, msg.filter)
 }
 
 // Print adds a remark of the console to the transcript.

@@ -202,19 +202,19 @@ func TestConnectionLifecycleMatchesRedisCLI(t *testing.T) {
 	defer c.Close()
 	defer killer.Close()
 	c.Do(ctx, []string{"SELECT", "2"})
-	if got, want := c.Prompt(), addr+"[2]> "; got != want {
+	if got, want := c.promptState.Prompt(addr), addr+"[2]> "; got != want {
 		t.Errorf("prompt %q, want %q", got, want)
 	}
 	killer.Do(ctx, []string{"CLIENT", "KILL", "TYPE", "normal"})
 	if got := c.Do(ctx, []string{"PING"}); got != "PONG\n" {
 		t.Errorf("a connection that went stale is not opened again: %q", got)
 	}
-	if got, want := c.Prompt(), addr+"[2]> "; got != want {
+	if got, want := c.promptState.Prompt(addr), addr+"[2]> "; got != want {
 		t.Errorf("prompt after the connection came back %q, want %q", got, want)
 	}
 	c.Do(ctx, []string{"SELECT", "0"})
 	c.Do(ctx, []string{"MULTI"})
-	if got, want := c.Prompt(), addr+"(TX)> "; got != want {
+	if got, want := c.promptState.Prompt(addr), addr+"(TX)> "; got != want {
 		t.Errorf("prompt %q, want %q", got, want)
 	}
 	c.Do(ctx, []string{"DISCARD"})
