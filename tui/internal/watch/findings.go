@@ -173,9 +173,9 @@ func (n *node) isUnlisted() bool {
 
 // handOver moves the findings of a group that no longer exists to the group that has one of its nodes now.
 func (l *ledger) handOver(old *group, groups []*group, now time.Time) {
-	i := slices.IndexFunc(groups, func(g *group) bool { return g.sharesNodeWith(old.nodes) })
-	if i >= 0 {
-		groups[i].found = append(groups[i].found, old.found...)
+	g := groupWith(groups, old.nodes...)
+	if g != nil {
+		g.found = append(g.found, old.found...)
 		return
 	}
 	reason := Refuted // its addresses have turned out to be those of other nodes, or of none

@@ -145,12 +145,12 @@ func (o *outage) follow(s *shard, groups []*group) Reason {
 
 // followWithoutShard keeps a reported outage open, unless its master was only an address that nobody names any more.
 func (o *outage) followWithoutShard(groups []*group) Reason {
-	i := slices.IndexFunc(groups, func(g *group) bool { return g.sharesNodeWith(o.members) })
-	if i < 0 || !o.isReported() {
+	g := groupWith(groups, o.members...)
+	if g == nil || !o.isReported() {
 		return Dismissed
 	}
 	if !slices.Contains(groups, o.group) {
-		o.group = groups[i]
+		o.group = g
 	}
 	o.missedBy, o.reachedBy = nil, nil
 	wasOnlyNamed := (o.master == nil || o.master.reply == nil) && o.memberID == ""
