@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/tui/i18n"
 )
 
 // heldModel returns a console in which all entered commands wait.
@@ -106,9 +107,8 @@ func TestUnfinishedCommandWaits(t *testing.T) {
 
 func TestCommandWithTooManyLinesIsRefusedWhole(t *testing.T) {
 	text := "PING\ndel \\\n" + strings.Repeat("a \\\n", maxCommandLines) + "flushall\n"
-	m := heldModel()
-	m.SetWords(Words{TooLong: "too long"})
-	if m, _ = m.Update(pasteKey(text)); len(m.Waiting()) > 0 || !m.Empty() || m.lastOutputLine() != "too long" {
+	m, _ := heldModel().Update(pasteKey(text))
+	if len(m.Waiting()) > 0 || !m.Empty() || m.lastOutputLine() != i18n.ConsolePasteTooLong.En {
 		t.Errorf("pasted: entered %q and printed %q, want only the refusal", m.Waiting(), m.outputLines())
 	}
 	if got := typeLines(m, text).Waiting(); !slices.Equal(got, []string{"PING"}) {

@@ -35,7 +35,7 @@ func (m *Model) TakeWaiting() (lines []string) {
 func (m *Model) DropWaiting() {
 	for _, line := range m.TakeWaiting() {
 		m.history.Add(line)
-		m.Print(fmt.Sprintf(i18n.LineNotSent.In(m.texts.Lang), line))
+		m.Print(fmt.Sprintf(i18n.LineNotSent.In(m.lang), line))
 	}
 }
 
@@ -55,7 +55,7 @@ func (m Model) submit() (Model, tea.Cmd) {
 	m.log.Follow()
 	lines := m.earlierLines.with(m.input.Value())
 	if lines.isTooLong() { // it stays, or its remaining lines would run by themselves
-		m.Print(m.texts.TooLong)
+		m.Print(i18n.ConsolePasteTooLong.In(m.lang))
 		return m, nil
 	}
 	line, isComplete := m.join(lines)
@@ -183,13 +183,13 @@ func (m Model) startLine(line addressedLine) (Model, tea.Cmd) {
 	case isPlainCLI:
 		at, c = to, cli
 	case isForLab && strings.Contains(line.text, "\n"): // a scenario couldn't record it
-		m.log.Reply("(error) " + i18n.ConsoleLineBreakInQuotes.In(m.texts.Lang))
+		m.log.Reply("(error) " + i18n.ConsoleLineBreakInQuotes.In(m.lang))
 		return m, nil
 	case isForLab:
 		return m.sendToLab(m.targets[m.labIndex()], at, line.text)
 	default:
 		if err := c.parse(line.text); err != nil {
-			m.log.Reply(say.In(m.texts.Lang, err))
+			m.log.Reply(say.In(m.lang, err))
 			return m, nil
 		}
 	}
@@ -198,7 +198,7 @@ func (m Model) startLine(line addressedLine) (Model, tea.Cmd) {
 		return m, nil
 	}
 	if err := m.addrs().CheckPeer(c.args); err != nil {
-		m.log.Reply("(error) " + say.In(m.texts.Lang, err))
+		m.log.Reply("(error) " + say.In(m.lang, err))
 		return m, nil
 	}
 	return m.sendToNode(m.targets[at], c, false)
@@ -209,9 +209,9 @@ func (m *Model) attach(to int, followRedirects bool) {
 	m.attached = cmp.Or(m.attached, &attachment{m.Target().ID, m.followRedirects})
 	m.targetIndex, m.followRedirects = to, followRedirects
 	if followRedirects {
-		m.Print(m.texts.Follows)
+		m.Print(i18n.ConsoleFollowsRedirects.In(m.lang))
 	} else {
-		m.Print(m.texts.Shows)
+		m.Print(i18n.ConsoleRedirectsNotFollowed.In(m.lang))
 	}
 }
 

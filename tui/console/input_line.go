@@ -93,7 +93,7 @@ func (m Model) View(t *widget.Theme, width int, ghost []string) []string {
 	case !m.Empty():
 		ghost = nil
 	case m.Asking():
-		ghost = []string{t.Faint.Render(m.texts.Answer)}
+		ghost = []string{t.Faint.Render(i18n.JobAnswer.In(m.lang))}
 	case m.Busy():
 		return []string{t.Faint.Render(widget.Truncate(m.busyText(), width))}
 	}
@@ -118,16 +118,16 @@ func (m Model) continuedView(t *widget.Theme, width int) []string {
 	case last > 1:
 		lines = append(lines, draw("… ", m.earlierLines[last]))
 	}
-	hint := t.Faint.Render(i18n.ConsoleContinues.In(m.texts.Lang))
+	hint := t.Faint.Render(i18n.ConsoleContinues.In(m.lang))
 	return append(lines, t.Key.Render(prompt)+m.inputView(t, width-len(prompt), hint))
 }
 
 func (m Model) busyText() string {
 	switch {
 	case m.streaming:
-		return m.texts.Streaming
+		return i18n.ConsoleStreaming.In(m.lang)
 	case m.foreground != nil:
-		return m.texts.Running + " " + transcript.Printable(m.foreground.openLine)
+		return i18n.JobRunning.In(m.lang) + " " + transcript.Printable(m.foreground.openLine)
 	}
-	return m.texts.Waiting
+	return i18n.ConsoleWaiting.In(m.lang)
 }

@@ -14,6 +14,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/say"
+	"redislab/tui/i18n"
 	"redislab/tui/internal/transcript"
 )
 
@@ -60,7 +61,7 @@ func (j *job) report(change func()) {
 	}
 }
 
-func (j *job) run(ctx context.Context, t Target, words Words) {
+func (j *job) run(ctx context.Context, t Target, lang say.Lang) {
 	defer j.cancel()
 	ask := func() (string, error) {
 		j.report(func() { j.asks = true })
@@ -71,15 +72,15 @@ func (j *job) run(ctx context.Context, t Target, words Words) {
 			return "", ctx.Err()
 		}
 	}
-	out, err := t.Line(lab.WithTerminal(ctx, lab.Terminal{Node: j.node, Lang: words.Lang, Out: j, Ask: ask}), j.line)
+	out, err := t.Line(lab.WithTerminal(ctx, lab.Terminal{Node: j.node, Lang: lang, Out: j, Ask: ask}), j.line)
 	msg := DoneMsg{Target: t.ID, Output: out, job: j, command: command{args: strings.Fields(j.line), typed: j.line}}
 	switch exit := new(lab.ExitError); {
 	case ctx.Err() != nil:
-		msg.Output, msg.GivenUp = words.GivenUp, true
+		msg.Output, msg.GivenUp = i18n.ConsoleStopped.In(lang), true
 	case errors.As(err, &exit):
-		msg.Output = fmt.Sprintf(words.ExitStatus, exit.Status)
+		msg.Output = fmt.Sprintf(i18n.JobExitStatus.In(lang), exit.Status)
 	case err != nil:
-		msg.Output = "(error) " + say.In(words.Lang, err)
+		msg.Output = "(error) " + say.In(lang, err)
 	default:
 		msg.isPrinted = lab.IsProgramLine(j.line)
 	}
@@ -117,9 +118,9 @@ func (m Model) sendToLab(t Target, at int, line string) (Model, tea.Cmd) {
 	if strings.HasSuffix(line, "&") && !strings.Contains(line, "redis-se") && len(m.queuedLines) == 0 { // a server's start is short
 		m.detach()
 	}
-	words := m.texts
+	lang := m.lang
 	return m, func() tea.Msg {
-		go j.run(ctx, t, words)
+		go j.run(ctx, t, lang)
 		return j.wait()
 	}
 }
@@ -162,12 +163,12 @@ func (m *Model) serveQuestions() {
 // detach frees the prompt while its job goes on.
 func (m *Model) detach() {
 	if len(m.background) >= maxJobs {
-		m.Print(m.texts.TooManyJobs)
+		m.Print(i18n.TooManyJobs.In(m.lang))
 		return
 	}
 	m.background = append(slices.Clip(m.background), m.foreground)
 	m.foreground, m.busyTargetID, m.cancel, m.queuedLines = nil, "", nil, nil
-	m.Print(m.texts.InBackground)
+	m.Print(i18n.JobInBackground.In(m.lang))
 }
 
 // endJob prints the rest of a job's output, and reports whether the job had the prompt.
@@ -179,7 +180,7 @@ func (m *Model) endJob(j *job) bool {
 		return true
 	}
 	m.background = slices.DeleteFunc(slices.Clone(m.background), func(o *job) bool { return o == j })
-	m.Print(m.texts.JobEnded + j.line)
+	m.Print(i18n.JobEnded.In(m.lang) + j.line)
 	return false
 }
 

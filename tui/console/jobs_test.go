@@ -12,6 +12,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/say"
 	"redislab/tui/internal/transcript"
 )
 
@@ -24,8 +25,7 @@ type labConsole struct {
 
 func newLabConsole(t *testing.T, l *lab.Lab) *labConsole {
 	dial := func(ctx context.Context, addr string) (net.Conn, error) { return l.Dial(ctx, lab.ClientEnd, addr) }
-	words := Words{GivenUp: "stopped", JobEnded: "ended: ", ExitStatus: "(error) status %d"}
-	c := &labConsole{New(dial, words, transcript.New()), t, make(chan tea.Msg, 16)}
+	c := &labConsole{New(dial, say.En, transcript.New()), t, make(chan tea.Msg, 16)}
 	var targets []Target
 	for _, n := range l.Nodes() {
 		targets = append(targets, Target{ID: n.ID(), Addr: n.Addr()})
@@ -72,7 +72,7 @@ func TestKillDuringBackgroundReshard(t *testing.T) {
 		c.Interrupt()
 		c.enter("@lab wait 5s")
 		c.enter("@lab kill node-2")
-		c.waitFor("ended: reshard 100 node-1 node-2 over 20s\n(error)")
+		c.waitFor("(ended) reshard 100 node-1 node-2 over 20s\n(error)")
 		if got := l.Scenario().String(); !strings.Contains(got, "over 20s &\n") {
 			t.Errorf("want the reshard in the background:\n%s", got)
 		}
@@ -81,7 +81,7 @@ func TestKillDuringBackgroundReshard(t *testing.T) {
 		c.enter("echo hi")
 		c.waitFor(`"hi"`)
 		c.Cancel()
-		c.waitFor("ping &\nstopped")
+		c.waitFor("ping &\n(stopped)")
 	})
 }
 

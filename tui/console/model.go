@@ -11,6 +11,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/say"
 	"redislab/node/resp"
+	"redislab/tui/i18n"
 	"redislab/tui/internal/transcript"
 )
 
@@ -24,22 +25,9 @@ type Target struct {
 	Complete func(node, line string) []string // see lab.Lab.Shell; may be nil
 }
 
-// Words are the console's texts in the learner's language.
-type Words struct {
-	Waiting, Streaming, NoNode, SeveralNodes, GivenUp string
-	Followed                                          string // a format for MOVED or ASK, and a node
-	Follows, Shows                                    string // about redis-cli with and without -c
-	ForLab                                            string // stands before a line that was meant for the lab
-	TooLong                                           string // a command doesn't fit
-
-	Running, Answer, InBackground, JobEnded, TooManyJobs string // about commands for the lab
-	ExitStatus                                           string // a format with %d
-	Lang                                                 say.Lang
-}
-
 // Model is the console: a prompt at one of several targets. It writes commands and replies to a transcript.
 type Model struct {
-	texts       Words
+	lang        say.Lang
 	dial        Dialer
 	targets     []Target
 	targetIndex int
@@ -109,12 +97,12 @@ type streamMsg struct {
 }
 
 // New returns a console that connects with dial.
-func New(dial Dialer, w Words, log *transcript.Log) Model {
-	return Model{texts: w, dial: dial, clients: map[string]*Client{}, input: newInput(), log: log}
+func New(dial Dialer, lang say.Lang, log *transcript.Log) Model {
+	return Model{lang: lang, dial: dial, clients: map[string]*Client{}, input: newInput(), log: log}
 }
 
-// SetWords sets the console's texts, for example in another language.
-func (m *Model) SetWords(w Words) { m.texts = w }
+// SetLang sets the language of what the console says from now on.
+func (m *Model) SetLang(lang say.Lang) { m.lang = lang }
 
 // Empty reports whether no command has been begun.
 func (m Model) Empty() bool { return m.input.Value() == "" && !m.Continuing() }
@@ -172,11 +160,11 @@ func (m Model) findTarget(name string) (at int, problem string) {
 	}
 	switch len(ids) {
 	case 0:
-		return 0, m.texts.NoNode + ": " + name
+		return 0, i18n.ConsoleNoNode.In(m.lang) + ": " + name
 	case 1:
 		return m.indexOfTarget(ids[0]), ""
 	}
-	return 0, m.texts.SeveralNodes + " " + name + ": " + strings.Join(ids, ", ")
+	return 0, i18n.ConsoleSeveralNodes.In(m.lang) + " " + name + ": " + strings.Join(ids, ", ")
 }
 
 // indexOfTarget returns the index of the target with this ID, or -1.
@@ -315,7 +303,7 @@ func (m Model) handleStream(msg streamMsg) (Model, tea.Cmd) {
 	}
 	if msg.err != nil || m.clients[msg.target] == nil {
 		m.busyTargetID, m.streaming = "", false
-		m.Print(m.texts.GivenUp)
+		m.Print(i18n.ConsoleStopped.In(m.lang))
 		return m.runQueued()
 	}
 	return m.readStream(msg.target, msg.filter)

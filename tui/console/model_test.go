@@ -15,6 +15,7 @@ import (
 	"github.com/charmbracelet/lipgloss"
 	"github.com/muesli/termenv"
 
+	"redislab/lab/say"
 	"redislab/node/resp"
 	"redislab/tui/internal/transcript"
 	"redislab/tui/widget"
@@ -58,11 +59,7 @@ func (f fakeNode) serve(conn net.Conn, addr string, received func(line string)) 
 }
 
 func testModel(f fakeNode) Model {
-	m := New(f.dial, Words{
-		Waiting: "waiting", Streaming: "streaming", NoNode: "no such node", SeveralNodes: "more than one",
-		Followed: "(%s to %s)",
-		GivenUp:  "stopped", Follows: "follows", Shows: "shows", ForLab: "for the lab: ",
-	}, transcript.New())
+	m := New(f.dial, say.En, transcript.New())
 	m.SetTargets([]Target{{ID: "node-1", Addr: "127.0.0.1:7001"}, {ID: "node-2", Addr: "127.0.0.1:7002"},
 		{ID: "lab", Line: func(_ context.Context, line string) (string, error) {
 			if line == "bad" {
@@ -143,7 +140,7 @@ func TestLinesGoToTheTarget(t *testing.T) {
 		"node-1> SET k v", "OK",
 		"node-2> GET k", `"v"`,
 		"node-1> NOPE", "(error) ERR unknown at 127.0.0.1:7001",
-		"node-1> @nobody PING", "(error) no such node: nobody",
+		"node-1> @nobody PING", "(error) there is no node: nobody",
 		"lab> kill master", "did kill master",
 		"node-1> @lab",
 		"lab> bad", "(error) no such thing",
@@ -167,7 +164,8 @@ func TestACommandOfTheLabAtANode(t *testing.T) {
 	want := []string{
 		"lab> kill node-2", "did kill node-2",
 		"node-1> kil node-2", "(error) ERR unknown command 'kil'",
-		"node-1> kill", "(error) ERR unknown command 'kill'", "for the lab: @lab kill node-1",
+		"node-1> kill", "(error) ERR unknown command 'kill'",
+		"A command for the lab, not for a node. Type: @lab kill node-1",
 	}
 	if got := m.outputLines(); !slices.Equal(got, want) {
 		t.Errorf("output = %q, want %q", got, want)
@@ -195,8 +193,8 @@ func TestATargetIsNamedByItsRole(t *testing.T) {
 	}
 	roles("master", "master")
 	m = submitLine(t, m, "@master PING")
-	if got := m.lastOutputLine(); got != "(error) more than one master: node-1, node-2" {
-		t.Errorf("with two masters: %q, want %q", got, "(error) more than one master: node-1, node-2")
+	if got, want := m.lastOutputLine(), "(error) there is more than one master: node-1, node-2"; got != want {
+		t.Errorf("with two masters: %q, want %q", got, want)
 	}
 }
 

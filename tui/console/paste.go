@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"redislab/tui/i18n"
+
 	tea "github.com/charmbracelet/bubbletea"
 )
 
@@ -12,7 +14,7 @@ import (
 func (m Model) paste(text string) (Model, tea.Cmd) {
 	lines := strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text), "\n")
 	if !m.hasRoomFor(lines) { // the input would cut a command, and the rest would run
-		m.Print(m.texts.TooLong)
+		m.Print(i18n.ConsolePasteTooLong.In(m.lang))
 		return m, nil
 	}
 	isTranscript := !m.Continuing() && hasNodePrompt(lines[0])

@@ -107,7 +107,7 @@ func (m Model) exit(inCLI bool) (Model, tea.Cmd) {
 		m.Select(before.targetID)
 		m.attached, m.followRedirects = nil, before.followRedirects
 	}
-	m.Print(i18n.ConsoleLeftCLI.In(m.texts.Lang))
+	m.Print(i18n.ConsoleLeftCLI.In(m.lang))
 	return m, nil
 }
 
@@ -149,7 +149,7 @@ func (m *Model) adviceFor(msg DoneMsg) string {
 		return ""
 	}
 	if spec, args := lab.LookupCommand(msg.Line()); spec.Name != "" && !slices.Contains(m.knownCommands, spec.Name) {
-		return m.texts.ForLab + "@" + m.targets[m.labIndex()].ID + " " + m.workingLabLine(spec, args, msg.Target)
+		return i18n.ConsoleLabCommandHint.In(m.lang) + "@" + m.targets[m.labIndex()].ID + " " + m.workingLabLine(spec, args, msg.Target)
 	}
 	if len(msg.args) < 2 || !isDirective(msg.args[0]) || slices.Contains(m.knownCommands, strings.ToLower(msg.args[0])) {
 		return ""
@@ -159,7 +159,7 @@ func (m *Model) adviceFor(msg DoneMsg) string {
 		file = "/sentinel.conf"
 	}
 	quoted := "'" + strings.ReplaceAll(msg.Line(), "'", `'\''`) + "'"
-	return i18n.ConsoleDirectiveHint.In(m.texts.Lang) + "echo " + quoted + " >> " + msg.Target + file
+	return i18n.ConsoleDirectiveHint.In(m.lang) + "echo " + quoted + " >> " + msg.Target + file
 }
 
 // workingLabLine returns a lab command as it was typed at a node if the lab would accept it. Otherwise it returns the command for that

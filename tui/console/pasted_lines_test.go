@@ -45,7 +45,7 @@ func TestPastedPrompts(t *testing.T) {
 			{"[root@host dir]# redis-cli -p 8002 ping", "PONG", "node-1"},
 			{"# Set it to 0", "", "node-1"},
 			{"user@ubuntu:~/share$", "", "node-1"},
-			{"user@ubuntu:~/share$ ./redis-cli -p 8003", "", "node-3"},
+			{"user@ubuntu:~/share$ ./redis-cli -p 8003", "doesn't follow redirections", "node-3"},
 			{"exit", "redis-cli has ended", "node-1"},
 			{"HOST:8002> quit", "redis-cli has ended", "node-2"},
 			{"redis-server --version", "Redis server v=7.", "node-2"},

@@ -13,6 +13,7 @@ import (
 	"redislab/lab/view"
 	"redislab/node/dialog"
 	"redislab/node/resp"
+	"redislab/tui/i18n"
 )
 
 // readRedirect returns where a reply redirects the client, or nil if it does not.
@@ -39,7 +40,7 @@ func (m Model) followRedirect(msg DoneMsg) (Model, tea.Cmd) {
 	t := m.targets[there]
 	if c.keepsPrompt { // redis-cli mentions a redirection only at its prompt
 		code, _, _ := strings.Cut(strings.TrimPrefix(msg.Output, "(error) "), " ")
-		m.Print(fmt.Sprintf(m.texts.Followed, code, t.ID))
+		m.Print(fmt.Sprintf(i18n.ConsoleFollowed.In(m.lang), code, t.ID))
 	} else {
 		m.log.Reply(dialog.Redirect{Slot: to.Slot, To: to.To}.String())
 		m.targetIndex = there

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"redislab/node/testset"
+	"redislab/tui/i18n"
 )
 
 // redirectingPair is a pair of nodes that redirect clients to each other. It records the commands they receive.
@@ -94,7 +95,7 @@ func TestFollowsRedirectsLikeRedisCLI(t *testing.T) {
 		}
 		m.Close()
 		printed := slices.DeleteFunc(m.outputLines(), func(l string) bool {
-			return strings.HasPrefix(l, "node-") || l == "$ redis-cli -c" || l == "follows"
+			return strings.HasPrefix(l, "node-") || l == "$ redis-cli -c" || l == i18n.ConsoleFollowsRedirects.En
 		})
 		if got, want := strings.Join(printed, "\n")+"\n", string(out); got != want {
 			t.Errorf("%q prints\n%swith redis-cli\n%s", script, got, want)
@@ -116,7 +117,7 @@ func TestRedisCLIOnTheLine(t *testing.T) {
 		{"redis-cli -c GET there", `"b"`, "node-1"}, // as in a shell: -c and the node are for this command only
 		{"GET there", "(error) MOVED 12182 " + b, "node-1"},
 		{"GET here", `"a"`, "node-1"},
-		{"redis-cli -p " + portB, "shows", "node-2"},
+		{"redis-cli -p " + portB, i18n.ConsoleRedirectsNotFollowed.En, "node-2"},
 		{"GET here", "(error) MOVED 5061 " + a, "node-2"},
 		{"redis-cli -c -h localhost -p " + portB + " GET circle", "(error) MOVED 1 " + a, "node-2"},
 	} {
@@ -130,7 +131,7 @@ func TestRedisCLIOnTheLine(t *testing.T) {
 func TestASingleCommandGetsTheLabsRemarkOnARedirect(t *testing.T) {
 	m := submitLine(t, newRedirectingPair(t).console(), "redis-cli -c GET there")
 	defer m.Close()
-	want := []string{"$ redis-cli -c GET there", "(MOVED to node-2)", `"b"`}
+	want := []string{"$ redis-cli -c GET there", "(-c follows MOVED to node-2)", `"b"`}
 	if got := m.outputLines(); !slices.Equal(got, want) {
 		t.Errorf("output = %q, want %q", got, want)
 	}

@@ -29,7 +29,7 @@ type consoleModel struct {
 }
 
 func (m *consoleModel) reset(gate console.Gate) {
-	m.Model = console.New(m.run.dialNode, m.texts(), m.log)
+	m.Model = console.New(m.run.dialNode, m.common.Lang, m.log)
 	m.SetGate(gate)
 }
 
@@ -130,20 +130,6 @@ func listReply(ctx context.Context, s Session, node string, command ...string) r
 		return resp.Value{}
 	}
 	return replies[0]
-}
-
-func (m *consoleModel) texts() console.Words {
-	lang := m.common.Lang
-	return console.Words{
-		Waiting: i18n.ConsoleWaiting.In(lang), Streaming: i18n.ConsoleStreaming.In(lang),
-		NoNode: i18n.ConsoleNoNode.In(lang), SeveralNodes: i18n.ConsoleSeveralNodes.In(lang),
-		GivenUp:  i18n.ConsoleStopped.In(lang),
-		Followed: i18n.ConsoleFollowed.In(lang),
-		Follows:  i18n.ConsoleFollowsRedirects.In(lang), Shows: i18n.ConsoleRedirectsNotFollowed.In(lang),
-		Running: i18n.JobRunning.In(lang), Answer: i18n.JobAnswer.In(lang), InBackground: i18n.JobInBackground.In(lang), Lang: lang,
-		JobEnded: i18n.JobEnded.In(lang), TooManyJobs: i18n.TooManyJobs.In(lang), ExitStatus: i18n.JobExitStatus.In(lang),
-		ForLab: i18n.ConsoleLabCommandHint.In(lang), TooLong: i18n.ConsolePasteTooLong.In(lang),
-	}
 }
 
 // printContainerHint prints in the console how to reach the nodes from outside, if the program runs in a container.

@@ -100,7 +100,7 @@ func (m *Model) SetSize() {
 
 // SetLang applies a new language, which it reads from the Common.
 func (m *Model) SetLang() {
-	m.console.SetWords(m.console.texts())
+	m.console.SetLang(m.common.Lang)
 	m.menus.closeAll() // their texts are in the old language
 	m.SetSize()        // the drawing of the nodes may have a different height now
 }
