@@ -62,58 +62,20 @@ To check that it recovers, it sends "recovers NAME 10s" before settle, and "work
 Divide its sleeps and client timeouts by $REDISLAB_SPEED, but not the times that it sends to Redis, such as TTLs.
 ` + programHelp + "\n\n" + topologyKindsHelp
 
+// exploreFlags are the flags of redislab explore.
+type exploreFlags struct {
+	searchFlags
+	outFile, junitFile string
+	isWorker           bool
+}
+
 func exploreCommand(root *settings) *cobra.Command {
-	var s searchFlags
-	var file, junitFile string
-	var worker bool
+	var s exploreFlags
 	cmd := &cobra.Command{
 		Use: "explore [TOPOLOGY [NAME=VALUE...]] [-- COMMAND...]", Short: "Search for faults that lose a write or break your program", Long: exploreHelp,
 		Example: "  redislab explore sentinel:3,2\n  redislab explore sentinel appendonly=yes min-replicas-to-write=1\n" +
 			"  redislab explore sentinel ips=changing --accept-loss\n  redislab explore cluster --budget minority --without kill,wipe\n  redislab explore sentinel --speed 10 -- python orders.py",
-		RunE: func(cmd *cobra.Command, args []string) error {
-			junit, err := verdictFile(cmd, "--junit", junitFile, isJUnit, args)
-			if err != nil {
-				return err
-			}
-			if err := s.takeArgs(cmd, args, worker); err != nil {
-				return asUsageError(err)
-			}
-			settings, err := s.settings()
-			if err != nil {
-				return asUsageError(err)
-			}
-			if err := inproc.Sim().Capabilities().CheckSettings(settings.Topology.Nodes...); err != nil {
-				return err
-			}
-			lang, err := root.language()
-			if err != nil {
-				return err
-			}
-			if worker {
-				program := explore.Visitor(lang)
-				if s.acceptsLoss {
-					program = explore.Recovery(lang)
-				}
-				return runAsTest([]string{"-test.v"}, func(t *testing.T) { inproc.Work(t, settings, program) })
-			}
-			earlier, err := output.CheckSealed(file, isFinding, args...)
-			if err != nil {
-				return fmt.Errorf("--out: %w", err)
-			}
-			if note := defaultTimeoutNote(s.topology); note.En != "" {
-				cmd.PrintErrln(note.In(lang))
-			}
-			progress, stop := s.printProgress(cmd.ErrOrStderr(), lang)
-			r, err := s.run(cmd.Context(), settings, lang, progress)
-			if stop(); r.Failure == nil || len(r.Failure.Scenario.Lines) == 0 {
-				err = errors.Join(err, earlier.Clear())
-			}
-			junitErr := junit.Write(func(w io.Writer) error { return headless.PrintJUnitCases(w, "explore", s.cases(r, err, lang)) })
-			if err != nil && !errors.Is(err, context.Canceled) { // after ctrl-c, the result says how far the search got
-				return err
-			}
-			return cmp.Or(junitErr, s.printResult(cmd.OutOrStdout(), lang, r, file))
-		},
+		RunE: func(cmd *cobra.Command, args []string) error { return s.runCommand(cmd, root, args) },
 	}
 	f := cmd.Flags()
 	f.StringVar(&s.faultBudget, "budget", string(explore.OneNode), fmt.Sprintf("how much may break at once: one of %v", explore.Budgets()))
@@ -122,17 +84,66 @@ func exploreCommand(root *settings) *cobra.Command {
 	f.StringSliceVar(&s.onlyFaults, "only", nil, "use only these `FAULTS`")
 	f.BoolVar(&s.keepsGoing, "keep-going", false, "go on after the first failure, and list the distinct ones")
 	f.DurationVar(&s.hangAfter, "hang-after", 0, "with a COMMAND: fail a run that goes on for this long after Redis is back\n(default: derived from the run without faults)")
-	f.StringVar(&junitFile, "junit", "", "also write the result to `FILE` as JUnit XML")
+	f.StringVar(&s.junitFile, "junit", "", "also write the result to `FILE` as JUnit XML")
 	f.BoolVar(&s.acceptsLoss, "accept-loss", false, "accept lost writes, and search for faults from which the topology never recovers")
 	f.IntVar(&s.schedules, "schedules", defaultSchedules, "number of fault schedules to try")
 	f.Uint64Var(&s.seed, "seed", 0, "random seed, to repeat a search (default: a new seed)")
-	f.StringVar(&file, "out", "", "write the scenario to `FILE` (default: explore-1.txt, or the next free number)")
+	f.StringVar(&s.outFile, "out", "",
+		"write the scenario to `FILE` (default: explore-1.txt, or the next free number)")
 	s.speed = 1
 	f.Var(speedValue{&s.speed}, "speed", "with a COMMAND: run the nodes' clock this much faster")
 	f.IntVar(&s.parallel, "parallel", 0, "with a COMMAND: run at most `N` copies of it at a time (default: 8 for each core, up to 64)")
-	f.BoolVar(&worker, "worker", false, "play the schedules of another process")
+	f.BoolVar(&s.isWorker, "worker", false, "play the schedules of another process")
 	_ = f.MarkHidden("worker") // the flag exists
 	return cmd
+}
+
+// runCommand searches and reports, or plays the schedules of another process.
+func (s *exploreFlags) runCommand(cmd *cobra.Command, root *settings, args []string) error {
+	junit, err := verdictFile(cmd, "--junit", s.junitFile, isJUnit, args)
+	if err != nil {
+		return err
+	}
+	if err := s.takeArgs(cmd, args, s.isWorker); err != nil {
+		return asUsageError(err)
+	}
+	settings, err := s.settings()
+	if err != nil {
+		return asUsageError(err)
+	}
+	if err := inproc.Sim().Capabilities().CheckSettings(settings.Topology.Nodes...); err != nil {
+		return err
+	}
+	lang, err := root.language()
+	if err != nil {
+		return err
+	}
+	if s.isWorker {
+		program := explore.Visitor(lang)
+		if s.acceptsLoss {
+			program = explore.Recovery(lang)
+		}
+		return runAsTest([]string{"-test.v"}, func(t *testing.T) { inproc.Work(t, settings, program) })
+	}
+	earlier, err := output.CheckSealed(s.outFile, isFinding, args...)
+	if err != nil {
+		return fmt.Errorf("--out: %w", err)
+	}
+	if note := defaultTimeoutNote(s.topology); note.En != "" {
+		cmd.PrintErrln(note.In(lang))
+	}
+	progress, stop := s.printProgress(cmd.ErrOrStderr(), lang)
+	r, err := s.run(cmd.Context(), settings, lang, progress)
+	if stop(); r.Failure == nil || len(r.Failure.Scenario.Lines) == 0 {
+		err = errors.Join(err, earlier.Clear())
+	}
+	junitErr := junit.Write(func(w io.Writer) error {
+		return headless.PrintJUnitCases(w, "explore", s.cases(r, err, lang))
+	})
+	if err != nil && !errors.Is(err, context.Canceled) { // after ctrl-c, the result says how far the search got
+		return err
+	}
+	return cmp.Or(junitErr, s.printResult(cmd.OutOrStdout(), lang, r, s.outFile))
 }
 
 // takeArgs reads the topology and the user's program from the arguments.
