@@ -44,8 +44,7 @@ NAME=VALUE sets a Redis directive. requirepass=SECRET protects the data nodes, t
 and speaks=7.2 limits the nodes to that Redis version. node-3.NAME=VALUE is for one node.
 The deployment: zones=3, hosts=3, ips=own|changing, names=yes, dataset=20gb, bandwidth=10mb, orchestrator=yes, endpoint=master.`
 
-func playCommand(root *settings) *cobra.Command {
-	var s settings
+func playCommand(s *settings) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "play [TOPOLOGY [NAME=VALUE...] | FILE] [-- COMMAND...]",
 		Short: "Open a playground: break a topology, and watch a client",
@@ -60,17 +59,17 @@ func playCommand(root *settings) *cobra.Command {
 			if err != nil && len(program) > 0 {
 				return asUsageError(err)
 			}
-			script, err := root.playgroundOf(words)
+			script, err := s.playgroundOf(words)
 			if err != nil {
 				return asUsageError(err)
 			}
-			if s.lang, s.lessonDirs = root.lang, root.lessonDirs; len(program) > 0 {
+			if len(program) > 0 {
 				return s.playWithProgram(cmd.Context(), cmd.OutOrStdout(), script, program)
 			}
 			return s.openPlayground(cmd.Context(), script)
 		},
 	}
-	addOpenFlags(cmd, &s)
+	addOpenFlags(cmd, s)
 	return cmd
 }
 
@@ -106,32 +105,29 @@ func (s settings) playWithProgram(ctx context.Context, out io.Writer, script pla
 	return err
 }
 
-func demoCommand(root *settings) *cobra.Command {
-	var s settings
+func demoCommand(s *settings) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "demo", Short: "Watch a failover and lost writes, in two minutes", Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			s.openLessonID, s.lang, s.lessonDirs = play.Demo().ID, root.lang, root.lessonDirs
-			return openTUI(cmd.Context(), s)
+			s.openLessonID = play.Demo().ID
+			return openTUI(cmd.Context(), *s)
 		},
 	}
-	addOpenFlags(cmd, &s)
+	addOpenFlags(cmd, s)
 	return cmd
 }
 
-func tourCommand(root *settings) *cobra.Command {
-	var s settings
+func tourCommand(s *settings) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "tour", Short: "Take the tour of a cluster: hash tags, election, reshard", Args: noArgs,
 		Long: "Tour a six-node cluster. Follow a key to its slot, use hash tags, kill a master and watch the election, bring the master back,\n" +
 			"and reshard under load.\n\nYou predict, and then send each command with enter, or type it yourself.",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			s.openLessonID, s.openCourseID = exercises.TourID, exercises.TourID
-			s.lang, s.lessonDirs = root.lang, root.lessonDirs
-			return openTUI(cmd.Context(), s)
+			return openTUI(cmd.Context(), *s)
 		},
 	}
-	addOpenFlags(cmd, &s)
+	addOpenFlags(cmd, s)
 	return cmd
 }
 
