@@ -153,10 +153,8 @@ func (c *classroom) run(ctx context.Context, out io.Writer) (err error) {
 		end()
 		over <- err
 	}()
-	t := terminalTheme()
-	t.ASCII = c.asciiOnly
 	err = runScreen(ctx, os.Stdin, teacher.New(teacher.Config{
-		Roster: c.roster, Theme: t, Lang: lang, MaxStudents: c.maxStudents,
+		Roster: c.roster, Theme: terminalTheme(c.asciiOnly), Lang: lang, MaxStudents: c.maxStudents,
 		WelcomeLines: c.welcomeLines, LoginInstructions: c.loginInstructions, TotalMemory: c.memoryBudget.Used, MemoryOf: c.memoryOf, DismissStudent: class.Dismiss,
 	}))
 	end()

@@ -126,9 +126,8 @@ func (f explainFlags) run(cmd *cobra.Command, root *settings, paths []string, la
 		report.Anonymize()
 	}
 	return report, f.write(out, report, explain.Page{Report: report, Lang: lang, Width: 100, All: true}.WriteHTML, func() error {
-		theme := terminalTheme()
+		theme := terminalTheme(f.step && root.asciiOnly)
 		if f.step {
-			theme.ASCII = root.asciiOnly
 			return runScreen(cmd.Context(), keyboard, explain.NewStepper(report, theme, lang))
 		}
 		var text strings.Builder

@@ -103,8 +103,8 @@ func openTUI(ctx context.Context, s settings) (err error) {
 		}
 		err = errors.Join(unsaved, cmp.Or(errors.Join(err, notKept), reg.CloseAll()))
 	}()
-	cfg.Theme, cfg.CanKeepRunning, cfg.Container = terminalTheme(), true, container.Name()
-	cfg.Theme.ASCII, cfg.SearchFaults = s.asciiOnly, searchFromScreen
+	cfg.Theme, cfg.CanKeepRunning, cfg.Container = terminalTheme(s.asciiOnly), true, container.Name()
+	cfg.SearchFaults = searchFromScreen
 	cfg.StartWatching = func() follow.Source {
 		own, _ := watchOptions(nil, connectFlags{timeout: collect.DefaultTimeout}) // these flags are valid
 		return watch.Start(ctx, *cmp.Or(s.watching, &own))
@@ -162,10 +162,12 @@ func runScreen(ctx context.Context, keyboard *os.File, screen tea.Model, opts ..
 
 // terminalTheme returns a theme for this terminal: its colours, NO_COLOR, dark or light. It asks the terminal for its background, which must happen
 // before Bubble Tea reads from it.
-func terminalTheme() *widget.Theme {
+func terminalTheme(asciiOnly bool) *widget.Theme {
 	r := lipgloss.DefaultRenderer()
 	plain := r.ColorProfile() == termenv.Ascii
-	return widget.NewTheme(r, plain || termenv.HasDarkBackground(), plain)
+	theme := widget.NewTheme(r, plain || termenv.HasDarkBackground(), plain)
+	theme.ASCII = asciiOnly
+	return theme
 }
 
 // newAppConfig prepares the program. It reports errors before the program takes over the screen.

@@ -32,9 +32,7 @@ func liveTerminal(out io.Writer, asciiOnly bool) *headless.Terminal {
 		}
 		return columns
 	}
-	theme := terminalTheme()
-	theme.ASCII = asciiOnly
-	return &headless.Terminal{Out: out, Theme: theme, Width: width, Describe: describeContainers}
+	return &headless.Terminal{Out: out, Theme: terminalTheme(asciiOnly), Width: width, Describe: describeContainers}
 }
 
 // describeContainers returns nil for a backend without containers.

@@ -66,7 +66,7 @@ func whatIfCommand(root *settings) *cobra.Command {
 			r, err := f.run(cmd, t, lang)
 			if out := cmd.OutOrStdout(); err == nil {
 				page := explain.WhatIf{Report: r, Lang: lang, Width: 80, All: f.all}
-				err = f.write(out, r, page.WriteHTML, func() error { return page.WriteText(out, terminalTheme()) })
+				err = f.write(out, r, page.WriteHTML, func() error { return page.WriteText(out, terminalTheme(false)) })
 			}
 			if err != nil {
 				return exitStatus(failReport(cmd, lang, err))
