@@ -82,7 +82,7 @@ func postCommand(cmd *cobra.Command, api string, words []string) (body []byte, r
 		decoder.UseNumber()
 		err = decoder.Decode(&reply)
 	}
-	if withURL := new(url.Error); errors.As(err, &withURL) {
+	if withURL, ok := errors.AsType[*url.Error](err); ok {
 		err = withURL.Err // without the secret
 	}
 	if err != nil && cmd.Context().Err() == nil {

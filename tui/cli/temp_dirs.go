@@ -27,7 +27,7 @@ func makeStateDir(dir string) error {
 	if err == nil {
 		return nil
 	}
-	if path := new(fs.PathError); errors.As(err, &path) {
+	if path, ok := errors.AsType[*fs.PathError](err); ok {
 		err = path.Err // the path may be that of a test file
 	}
 	return say.Errorf("progress cannot be saved in %s: %w\n%v", "无法在 %s 保存进度：%w\n%v", dir, err, stateDirAdvice(err, container.Inside()))

@@ -17,7 +17,6 @@ import (
 // or the last part of an ID if that is unique. Each lesson appears once, in the order of the words.
 func MatchLessons(chapters []kit.Chapter, words []string) ([]kit.Exercise, error) {
 	var out []kit.Exercise
-	seen := map[string]bool{}
 	for _, w := range words {
 		w, _, _ = exercises.Current(w, "", "") // the lesson is part of another one
 		found := matchWord(chapters, w)
@@ -28,8 +27,7 @@ func MatchLessons(chapters []kit.Chapter, words []string) ([]kit.Exercise, error
 			return nil, unknownNameError(chapters, w)
 		}
 		for _, ex := range found {
-			if !seen[ex.ID] {
-				seen[ex.ID] = true
+			if !slices.ContainsFunc(out, func(earlier kit.Exercise) bool { return earlier.ID == ex.ID }) {
 				out = append(out, ex)
 			}
 		}

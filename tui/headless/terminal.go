@@ -53,9 +53,8 @@ func (t *Terminal) write(text string, isProgress bool) {
 
 // paragraph prints a text after a lead, wrapped with a hanging indent. The text may come from a server.
 func (t *Terminal) paragraph(lead string, style lipgloss.Style, text string) {
-	indent := widget.Width(lead)
-	lines := widget.WrapStyled(style, widget.StripControls(text), t.Width()-indent)
-	t.print(lead + strings.Join(lines, "\n"+strings.Repeat(" ", indent)))
+	lines := widget.WrapStyled(style, widget.StripControls(text), t.Width()-widget.Width(lead))
+	t.print(widget.Indent(lead, lines)...)
 }
 
 // PrintDetails prints the lists of a heading.

@@ -161,8 +161,8 @@ func (k *Keeper) explain(err error) error {
 	if err == nil {
 		return nil
 	}
-	var onDisk *fs.PathError
-	if errors.As(err, &onDisk) && filepath.Dir(onDisk.Path) == k.history.dir { // a temporary file's name helps nobody
+	onDisk, ok := errors.AsType[*fs.PathError](err)
+	if ok && filepath.Dir(onDisk.Path) == k.history.dir { // a temporary file's name helps nobody
 		err = say.Errorf("%w (%s)", "%w（%s）", onDisk.Err, k.history.dir)
 	}
 	return say.Errorf("your nodes were not saved: %w", "你的节点没能保存：%w", err)

@@ -2,6 +2,7 @@ package workspace
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -74,9 +75,7 @@ func (t *transcript) apply(action, test string) {
 	case "NAME", "CONT":
 		t.current = test
 	case "FAIL:":
-		if t.failed == "" {
-			t.failed = test
-		}
+		t.failed = cmp.Or(t.failed, test)
 	case "PASS:", "SKIP:":
 		if test == t.root {
 			t.hasPassed = action == "PASS:"
@@ -123,9 +122,7 @@ func (t *transcript) close() (crash string) {
 	if !t.hasEnded {
 		start := crashStart(string(t.unread))
 		crash, t.unread = string(t.unread[start:]), t.unread[:start]
-		if t.failed == "" {
-			t.failed = t.current
-		}
+		t.failed = cmp.Or(t.failed, t.current)
 	}
 	t.endSection()
 	return crash
