@@ -1,10 +1,13 @@
 package headless
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"sync"
 	"time"
+
+	"redislab/lab/clock"
 )
 
 // Work that takes longer than progressDelay gets a line of progress, and another one after each progressInterval.
@@ -17,14 +20,10 @@ const (
 // status is called from another goroutine, and stop doesn't wait for it.
 func StartProgress(w io.Writer, status func() string) (stop func()) {
 	var mu sync.Mutex // guards w, which is nil once stopped
-	began, stopped := time.Now(), make(chan struct{})
+	ctx, cancel := context.WithCancel(context.Background())
+	began := time.Now()
 	go func() {
-		for pause := progressDelay; ; pause = progressInterval {
-			select {
-			case <-stopped:
-				return
-			case <-time.After(pause):
-			}
+		for pause := progressDelay; (clock.Wall{}).Sleep(ctx, pause) == nil; pause = progressInterval {
 			text := status()
 			mu.Lock()
 			if w != nil {
@@ -33,10 +32,10 @@ func StartProgress(w io.Writer, status func() string) (stop func()) {
 			mu.Unlock()
 		}
 	}()
-	return sync.OnceFunc(func() {
+	return func() {
 		mu.Lock()
 		defer mu.Unlock()
 		w = nil
-		close(stopped)
-	})
+		cancel()
+	}
 }

@@ -8,6 +8,8 @@ import (
 
 	"github.com/charmbracelet/ssh"
 	"github.com/charmbracelet/x/ansi"
+
+	"redislab/lab/clock"
 )
 
 // terminalConn is one terminal from which a student has logged in.
@@ -61,12 +63,7 @@ const (
 
 // monitorLiveness reports whether the terminal answers, until the session ends. TCP takes many minutes to notice that a laptop has lost its network.
 func (v *terminalConn) monitorLiveness(answers func(bool)) {
-	for {
-		select {
-		case <-time.After(probeInterval):
-		case <-v.session.Context().Done():
-			return
-		}
+	for (clock.Wall{}).Sleep(v.session.Context(), probeInterval) == nil {
 		late := time.AfterFunc(probeTimeout, func() { answers(false) })
 		_, err := v.session.SendRequest("keepalive@openssh.com", true, nil)
 		if late.Stop(); err != nil {

@@ -15,6 +15,7 @@ import (
 	"syscall"
 	"time"
 
+	"redislab/lab/clock"
 	"redislab/lab/output"
 	"redislab/lab/say"
 )
@@ -117,13 +118,8 @@ const retryInterval = 2 * time.Second
 
 // RetryLoop calls Flush regularly until ctx ends.
 func (b *WriteQueue) RetryLoop(ctx context.Context) {
-	for {
-		select {
-		case <-time.After(retryInterval):
-			_ = b.Flush() // Changed has the error
-		case <-ctx.Done():
-			return
-		}
+	for (clock.Wall{}).Sleep(ctx, retryInterval) == nil {
+		_ = b.Flush() // OnErrorChange has the error
 	}
 }
 
