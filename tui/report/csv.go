@@ -21,13 +21,7 @@ func (r Report) writeCSV(w io.Writer) error {
 			lines = append(lines, []string{t.Title})
 		}
 		lines = append(lines, t.Header)
-		for _, row := range t.Rows {
-			var cells []string
-			for _, text := range row {
-				cells = append(cells, EscapeCell(text))
-			}
-			lines = append(lines, cells)
-		}
+		lines = append(lines, mapCells(t.Rows, EscapeCell)...)
 	}
 	return csv.NewWriter(w).WriteAll(lines)
 }

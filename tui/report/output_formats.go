@@ -20,7 +20,8 @@ func Formats() []string { return []string{"text", "csv", "html"} }
 func (r Report) Write(w io.Writer, format string) error {
 	r.Tables = slices.Clone(r.Tables)
 	for i, t := range r.Tables {
-		r.Tables[i].Rows = sanitizeRows(t.Rows)
+		// Students can send records with any text, under any name.
+		r.Tables[i].Rows = mapCells(t.Rows, widget.StripControls)
 	}
 	switch format {
 	case "text":
@@ -33,15 +34,15 @@ func (r Report) Write(w io.Writer, format string) error {
 	return fmt.Errorf("unknown format %q: use one of %s", format, strings.Join(Formats(), ", "))
 }
 
-// sanitizeRows returns rows without control characters. Students can send records with any text, under any name.
-func sanitizeRows(rows [][]string) [][]string {
-	clean := make([][]string, len(rows))
+// mapCells returns a copy of rows in which f has changed each cell.
+func mapCells(rows [][]string, f func(string) string) [][]string {
+	mapped := make([][]string, len(rows))
 	for i, row := range rows {
 		for _, cell := range row {
-			clean[i] = append(clean[i], widget.StripControls(cell))
+			mapped[i] = append(mapped[i], f(cell))
 		}
 	}
-	return clean
+	return mapped
 }
 
 // maxColumnWidth is the greatest width of a column. Longer text is cut.
@@ -55,13 +56,7 @@ func (r Report) writeText(w io.Writer) error {
 		}
 		drawn := table.New().Headers(t.Header...).BorderTop(false).BorderBottom(false).BorderLeft(false).BorderRight(false).BorderColumn(false).
 			StyleFunc(func(int, int) lipgloss.Style { return plain })
-		for _, row := range t.Rows {
-			row = slices.Clone(row)
-			for i := range row {
-				row[i] = widget.Truncate(row[i], maxColumnWidth)
-			}
-			drawn.Row(row...)
-		}
+		drawn.Rows(mapCells(t.Rows, func(cell string) string { return widget.Truncate(cell, maxColumnWidth) })...)
 		text := t.Title + "\n\n"
 		for line := range strings.SplitSeq(drawn.String(), "\n") {
 			text += strings.TrimRight(line, " ") + "\n"
