@@ -34,10 +34,10 @@ const maxRows = 10
 
 // New returns the report. chapters provides the titles and questions of the lessons.
 func New(students []Student, chapters []kit.Chapter, lang kit.Lang) Report {
-	r := builder{lang, map[string]*kit.Exercise{}}
+	r := builder{lang, map[string]kit.Exercise{}}
 	for _, ch := range chapters {
-		for i := range ch.Lessons {
-			r.lessons[ch.Lessons[i].ID] = &ch.Lessons[i]
+		for _, ex := range ch.Lessons {
+			r.lessons[ex.ID] = ex
 		}
 	}
 	students = fillInAnswers(students)
@@ -92,7 +92,7 @@ func (r Report) OnlyTable(table string) Report {
 // builder creates tables in one language.
 type builder struct {
 	lang    kit.Lang
-	lessons map[string]*kit.Exercise
+	lessons map[string]kit.Exercise
 }
 
 // classTable returns the table with one row per student.
@@ -209,8 +209,9 @@ func (r builder) taskTable(students []Student) Table {
 		}
 		for _, id := range slices.Sorted(maps.Keys(byLesson)) {
 			title := byLesson[id][0].Step
-			if ex := r.lessons[id]; ex != nil && len(ex.Tasks) > 0 {
-				title = r.plainText(&stepStats{lesson: id}, ex.Tasks[0].Title)
+			tasks := r.lessons[id].Tasks
+			if len(tasks) > 0 {
+				title = r.plainText(id, tasks[0].Title)
 			}
 			t.Rows = append(t.Rows, []string{st.Name, title, state.BestTaskResult(byLesson[id]).Name().In(r.lang), id})
 		}
@@ -231,9 +232,6 @@ func topSteps(steps []*stepStats, count func(*stepStats) int) []*stepStats {
 // lesson is someone's own.
 func (r builder) findStep(s *stepStats) *kit.Step {
 	ex := r.lessons[s.lesson]
-	if ex == nil {
-		return nil
-	}
 	if i := slices.IndexFunc(ex.Steps, func(st kit.Step) bool { return st.Name == s.step }); i >= 0 {
 		return &ex.Steps[i]
 	}
@@ -242,10 +240,7 @@ func (r builder) findStep(s *stepStats) *kit.Step {
 
 // stepPosition says how far into its lesson an attempt is.
 func (r builder) stepPosition(a state.Attempt) string {
-	var steps []kit.Step
-	if ex := r.lessons[a.Lesson]; ex != nil {
-		steps = ex.Steps
-	}
+	steps := r.lessons[a.Lesson].Steps
 	switch n := 1 + slices.IndexFunc(steps, func(st kit.Step) bool { return st.Name == a.Step }); {
 	case a.IsTask: // its lesson was finished before it
 		return i18n.ReportFinished.In(r.lang)
@@ -258,14 +253,14 @@ func (r builder) stepPosition(a state.Attempt) string {
 	}
 }
 
-// plainText returns a text of a step's lesson without placeholders and Markdown's marks.
-func (r builder) plainText(s *stepStats, t kit.Text) string {
-	return strings.ReplaceAll(exercises.ExpandWithoutRun(*r.lessons[s.lesson], t.In(r.lang)), "`", "")
+// plainText returns a lesson's text without placeholders and Markdown's marks.
+func (r builder) plainText(lesson string, t kit.Text) string {
+	return strings.ReplaceAll(exercises.ExpandWithoutRun(r.lessons[lesson], t.In(r.lang)), "`", "")
 }
 
 func (r builder) stepTitle(s *stepStats) string {
 	if st := r.findStep(s); st != nil {
-		return r.plainText(s, st.Title)
+		return r.plainText(s.lesson, st.Title)
 	}
 	return s.step
 }
@@ -276,9 +271,9 @@ func (r builder) question(s *stepStats) (text string, choice func(key string) st
 	if st == nil || st.Question == nil {
 		return s.step, func(key string) string { return key }
 	}
-	return r.plainText(s, st.Question.Text), func(key string) string {
+	return r.plainText(s.lesson, st.Question.Text), func(key string) string {
 		if i := st.Question.Index(key); i >= 0 {
-			return r.plainText(s, st.Question.Choices[i].Text)
+			return r.plainText(s.lesson, st.Question.Choices[i].Text)
 		}
 		return key
 	}

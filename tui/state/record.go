@@ -60,12 +60,7 @@ func (s *Store) RecordAttempt(a Attempt) error {
 }
 
 // Points returns the best result of a challenge, or 0 if it was never solved.
-func (s *Store) Points(lesson string) int {
-	if l := s.doc.Lessons[lesson]; l != nil {
-		return l.Points
-	}
-	return 0
-}
+func (s *Store) Points(lesson string) int { return s.progress(lesson).Points }
 
 // Attempts lists the attempts at steps of a lesson.
 func (s *Store) Attempts(lesson string) (list []Attempt) {

@@ -210,24 +210,22 @@ func (s *Store) SetSettings(set Settings) error {
 	return s.update(func(d *progressFile) { d.Settings = set })
 }
 
+// progress returns how far the learner got in a lesson, which may be nowhere.
+func (s *Store) progress(lesson string) *LessonProgress {
+	return cmp.Or(s.doc.Lessons[lesson], &LessonProgress{})
+}
+
 // Passed reports whether a step was passed in a mode.
 func (s *Store) Passed(lesson, mode, step string) bool {
-	l := s.doc.Lessons[lesson]
-	return l != nil && slices.Contains(l.Steps[mode], step)
+	return slices.Contains(s.progress(lesson).Steps[mode], step)
 }
 
 // CountPassed returns how many steps of a lesson were passed in a mode.
-func (s *Store) CountPassed(lesson, mode string) int {
-	if l := s.doc.Lessons[lesson]; l != nil {
-		return len(l.Steps[mode])
-	}
-	return 0
-}
+func (s *Store) CountPassed(lesson, mode string) int { return len(s.progress(lesson).Steps[mode]) }
 
 // Finished reports whether a lesson was finished in a mode.
 func (s *Store) Finished(lesson, mode string) bool {
-	l := s.doc.Lessons[lesson]
-	return l != nil && !l.Finished[mode].IsZero()
+	return !s.progress(lesson).Finished[mode].IsZero()
 }
 
 // Pass records that a step was passed.
