@@ -1,9 +1,6 @@
 package session
 
-import (
-	"errors"
-	"sync"
-)
+import "sync"
 
 // lastSave is what a session does once before its lab closes.
 type lastSave struct {
@@ -33,9 +30,5 @@ func (s *Session) SaveOnClose(save func() error) bool {
 
 // SaveAll does the saving that CloseAll would do. A program that ends must wait for that, but not for the rest.
 func (r *Registry) SaveAll() error {
-	var errs []error
-	for _, s := range r.open() {
-		errs = append(errs, s.lastSave.run())
-	}
-	return errors.Join(errs...)
+	return r.forEach(func(s *Session) error { return s.lastSave.run() })
 }

@@ -74,27 +74,24 @@ func (r *Registry) open() []*Session {
 	return slices.Collect(maps.Keys(r.sessions))
 }
 
-// CloseAll closes all labs that still run.
-func (r *Registry) CloseAll() error {
+// forEach calls f for each open session, and joins the errors.
+func (r *Registry) forEach(f func(*Session) error) error {
 	var errs []error
 	for _, s := range r.open() {
-		errs = append(errs, s.Close())
+		errs = append(errs, f(s))
 	}
 	return errors.Join(errs...)
 }
 
+// CloseAll closes all labs that still run.
+func (r *Registry) CloseAll() error { return r.forEach((*Session).Close) }
+
 // Len returns the number of open sessions.
-func (r *Registry) Len() int {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return len(r.sessions)
-}
+func (r *Registry) Len() int { return len(r.open()) }
 
 // Labs lists the running labs.
 func (r *Registry) Labs() (all []*lab.Lab) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for s := range r.sessions {
+	for _, s := range r.open() {
 		if l := s.Lab(); l != nil {
 			all = append(all, l)
 		}
