@@ -131,14 +131,13 @@ func (f explainFlags) run(cmd *cobra.Command, root *settings, paths []string, la
 			return runScreen(cmd.Context(), keyboard, explain.NewStepper(report, theme, lang))
 		}
 		var text strings.Builder
-		err := explain.Page{Report: report, Lang: lang, Width: 80, All: f.all, IsBrief: !f.details && !f.all}.WriteText(&text, theme)
+		page := explain.Page{Report: report, Lang: lang, Width: 80, All: f.all, IsBrief: !f.details && !f.all}
+		_ = page.WriteText(&text, theme) // a Builder never fails
 		lines := []string{strings.TrimRight(text.String(), "\n"), ""}
 		for _, hint := range f.hints(report, isTerminalFile(out)) {
 			lines = append(lines, theme.Accent.Render(hint.In(lang)))
 		}
-		if err == nil {
-			_, err = fmt.Fprintln(out, strings.TrimRight(strings.Join(lines, "\n"), "\n"))
-		}
+		_, err := fmt.Fprintln(out, strings.TrimRight(strings.Join(lines, "\n"), "\n"))
 		return err
 	})
 }

@@ -24,7 +24,7 @@ func (p Page) briefSections() []section {
 	if slices.ContainsFunc(p.Report.Unknowns, func(f evidence.Finding) bool { return f.IsOpen && f.Kind == "warnings" }) {
 		sections = append(sections, section{p.say("Warnings that no rule explains", "没有规则能解释的警告"), p.warnings(maxBriefWarnings)})
 	}
-	if p.Report.Verdict == verdict.Passed && len(p.unchecked()) > 0 {
+	if p.Report.Verdict == verdict.Passed {
 		sections = append(sections, p.uncheckedSection())
 	}
 	var b block
