@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"redislab/exercises/internal/program"
+	"redislab/exercises/internal/sentinelkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -132,12 +133,9 @@ func reconnectFirstSentinel(master kit.Role) expect.Action {
 
 // expectSentinelReports expects a value in one sentinel's reply to SENTINEL MASTER.
 func expectSentinelReports(sentinel, field, want string) kit.Check {
-	return expect.That(sentinel+" reports "+field+" "+want, sentinel+" 报告 "+field+" 为 "+want,
-		func(ctx context.Context, r *kit.Run) (string, error) {
-			fields, err := expect.SentinelMaster(ctx, r, sentinel, lab.MyMaster)
-			if err != nil {
-				return "", err
-			}
+	return sentinelkit.AboutMaster(sentinel, lab.MyMaster,
+		sentinel+" reports "+field+" "+want, sentinel+" 报告 "+field+" 为 "+want,
+		func(ctx context.Context, r *kit.Run, fields map[string]string) (string, error) {
 			seen := field + ": " + fields[field]
 			r.Cite(ctx, seen, "")
 			return seen, expect.ErrorIf(r, fields[field] != want, "not %s", "不是 %s", want)
@@ -145,12 +143,9 @@ func expectSentinelReports(sentinel, field, want string) kit.Check {
 }
 
 func expectSubjectivelyDown(sentinel string) kit.Check {
-	return expect.That(sentinel+" considers the master subjectively down", sentinel+" 认为主节点主观下线",
-		func(ctx context.Context, r *kit.Run) (string, error) {
-			fields, err := expect.SentinelMaster(ctx, r, sentinel, lab.MyMaster)
-			if err != nil {
-				return "", err
-			}
+	return sentinelkit.AboutMaster(sentinel, lab.MyMaster,
+		sentinel+" considers the master subjectively down", sentinel+" 认为主节点主观下线",
+		func(ctx context.Context, r *kit.Run, fields map[string]string) (string, error) {
 			seen := "flags: " + fields["flags"]
 			r.Cite(ctx, seen, "")
 			return seen, expect.ErrorIf(r, !expect.HasFlag(fields, "s_down"), "no s_down yet", "还没有 s_down")

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"redislab/exercises/internal/sentinelkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -120,11 +121,7 @@ const sentinelDiscoveryTimeout = 45 * time.Second
 // expectWatchesOnly expects a sentinel to watch one master, under the given name, and to know exactly the given nodes, itself included.
 func expectWatchesOnly(sentinel, name string, want []string) kit.Check {
 	en, zh := sentinel+" watches "+name+" and knows only its own deployment", sentinel+" 监控 "+name+"，且只认识自己这套部署"
-	return expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
-		f, err := expect.SentinelMaster(ctx, r, sentinel, name)
-		if err != nil {
-			return "", err
-		}
+	judge := func(ctx context.Context, r *kit.Run, f map[string]string) (string, error) {
 		v := r.View(ctx).Node(sentinel).Sentinel // only the lab can tell which node had a former address
 		w := v.Master(name)
 		if w == nil || len(v.Masters) > 1 {
@@ -140,5 +137,6 @@ func expectWatchesOnly(sentinel, name string, want []string) kit.Check {
 		others := slices.DeleteFunc(slices.Clone(want), func(id string) bool { return id == sentinel || !r.Lab.MustNode(id).Spec().Sentinel })
 		return seen, expect.ErrorIf(r, !slices.Equal(known, slices.Sorted(slices.Values(want))) || f["num-other-sentinels"] != fmt.Sprint(len(others)),
 			"it should know %s", "它应该认识 %s", strings.Join(want, ", "))
-	}).In(sentinelDiscoveryTimeout)
+	}
+	return sentinelkit.AboutMaster(sentinel, name, en, zh, judge).In(sentinelDiscoveryTimeout)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"redislab/exercises/internal/sentinelkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -55,16 +56,13 @@ func rememberedIP() kit.Exercise {
 // expectWatchesByName expects a sentinel to know the master by its name, and to reach enough other sentinels.
 func expectWatchesByName(sentinel string) kit.Check {
 	en, zh := sentinel+" keeps the master's name and can find a quorum", sentinel+" 记住了主节点的主机名，且能达到 quorum"
-	return expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
-		f, err := expect.SentinelMaster(ctx, r, sentinel, lab.MyMaster)
-		if err != nil {
-			return "", err
-		}
+	judge := func(ctx context.Context, r *kit.Run, f map[string]string) (string, error) {
 		if name := r.Lab.MustNode("node-1").HostName(); f["ip"] != name || f["flags"] != "master" {
 			return f["ip"] + " " + f["flags"], r.Errorf("it should reach the master as %s", "它应该通过 %s 连上主节点", name)
 		}
 		return expect.Ask(ctx, r, sentinel, "SENTINEL", "CKQUORUM", lab.MyMaster)
-	}).In(nameChallengeTimeout)
+	}
+	return sentinelkit.AboutMaster(sentinel, lab.MyMaster, en, zh, judge).In(nameChallengeTimeout)
 }
 
 // slowDNS: the name of the dead master takes so long to fail that the sentinels never leave TILT mode.

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"redislab/exercises/internal/sentinelkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -84,23 +85,21 @@ func expectPingsSeen() kit.Check {
 }
 
 func expectHasScript(sentinel string) kit.Check {
-	return expect.That("SENTINEL MASTER on "+sentinel+" names the script", sentinel+" 的 SENTINEL MASTER 显示了脚本",
-		probeMasterFields(sentinel, lab.MyMaster, func(r *kit.Run, f map[string]string) (string, error) {
+	return sentinelkit.AboutMaster(sentinel, lab.MyMaster,
+		"SENTINEL MASTER on "+sentinel+" names the script", sentinel+" 的 SENTINEL MASTER 显示了脚本",
+		func(_ context.Context, r *kit.Run, f map[string]string) (string, error) {
 			if f["notification-script"] == "" {
 				return "", r.Errorf("it has no notification-script", "没有 notification-script")
 			}
 			return "notification-script " + filepath.Base(f["notification-script"]), nil
-		}))
+		})
 }
 
 // expectConsidersDown expects a sentinel to flag a node s_down, as its master or, after a failover, as a replica.
 func expectConsidersDown(sentinel, node string) kit.Check {
-	return expect.That(sentinel+" flags "+node+" s_down", sentinel+" 给 "+node+" 打上 s_down 标记",
-		func(ctx context.Context, r *kit.Run) (string, error) {
-			f, err := sentinelMasterFields(ctx, r, sentinel)
-			if err != nil {
-				return "", err
-			}
+	return sentinelkit.AboutMaster(sentinel, lab.MyMaster,
+		sentinel+" flags "+node+" s_down", sentinel+" 给 "+node+" 打上 s_down 标记",
+		func(ctx context.Context, r *kit.Run, f map[string]string) (string, error) {
 			if expect.NodeAt(r, f["ip"]+":"+f["port"]) != node {
 				return expectListsReplica(sentinel, node, "s_down").Probe(ctx, r)
 			}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"redislab/exercises/internal/program"
+	"redislab/exercises/internal/sentinelkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -130,20 +131,18 @@ func expectWatchesTheMaster(sentinel string) kit.Check {
 }
 
 func expectAllReportNode(sentinel string) kit.Check {
-	return expect.That("ip and port are those of "+node1, "ip 和 port 就是节点 "+node1+" 的",
-		probeMasterFields(sentinel, lab.MyMaster, func(r *kit.Run, f map[string]string) (string, error) {
+	return sentinelkit.AboutMaster(sentinel, lab.MyMaster,
+		"ip and port are those of "+node1, "ip 和 port 就是节点 "+node1+" 的",
+		func(_ context.Context, r *kit.Run, f map[string]string) (string, error) {
 			return "ip " + f["ip"] + ", port " + f["port"],
 				expect.ErrorIf(r, expect.NodeAt(r, f["ip"]+":"+f["port"]) != node1, "%s has %s", "%s 的地址是 %s", node1, r.Expand("{addr:"+node1+"}"))
-		}))
+		})
 }
 
 func expectRunIDIsTheNodes(sentinel string) kit.Check {
-	return expect.That("runid has 40 characters and matches INFO on the master", "runid 有 40 个字符，与主节点 INFO 中的一致",
-		func(ctx context.Context, r *kit.Run) (string, error) {
-			f, err := sentinelMasterFields(ctx, r, sentinel)
-			if err != nil {
-				return "", err
-			}
+	return sentinelkit.AboutMaster(sentinel, lab.MyMaster,
+		"runid has 40 characters and matches INFO on the master", "runid 有 40 个字符，与主节点 INFO 中的一致",
+		func(ctx context.Context, r *kit.Run, f map[string]string) (string, error) {
 			r.Cite(ctx, "runid: "+f["runid"], r.Say("length %d", "长度 %d", len(f["runid"])))
 			own, err := expect.Field(ctx, r, node1, "server", "run_id")
 			if err != nil {

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"redislab/exercises/internal/sentinelkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -38,24 +39,14 @@ func sentinelReplicaFields(ctx context.Context, r *kit.Run, sentinel string) (ma
 // probeFunc looks at the lab once for a check.
 type probeFunc = func(context.Context, *kit.Run) (seen string, err error)
 
-// probeMasterFields returns a probe that judges what a sentinel says about the master with this name.
-func probeMasterFields(sentinel, name string, judge func(r *kit.Run, f map[string]string) (string, error)) probeFunc {
-	return func(ctx context.Context, r *kit.Run) (string, error) {
-		f, err := expect.SentinelMaster(ctx, r, sentinel, name)
-		if err != nil {
-			return "", err
-		}
-		return judge(r, f)
-	}
-}
-
 // expectMasterField expects a field of SENTINEL MASTER to have a value.
 func expectMasterField(sentinel, name, want string) kit.Check {
-	return expect.That(fmt.Sprintf("SENTINEL MASTER on %s says %s %s", sentinel, name, want),
+	return sentinelkit.AboutMaster(sentinel, lab.MyMaster,
+		fmt.Sprintf("SENTINEL MASTER on %s says %s %s", sentinel, name, want),
 		fmt.Sprintf("%s 的 SENTINEL MASTER 显示 %s 为 %s", sentinel, name, want),
-		probeMasterFields(sentinel, lab.MyMaster, func(r *kit.Run, f map[string]string) (string, error) {
+		func(_ context.Context, r *kit.Run, f map[string]string) (string, error) {
 			return name + " " + f[name], expect.ErrorIf(r, f[name] != want, "not %s", "不是 %s", want)
-		})).In(downDetectionTimeout)
+		}).In(downDetectionTimeout)
 }
 
 // expectMasterFlagged expects a sentinel to have set a flag on the watched master: s_down, o_down, failover_in_progress …
@@ -72,15 +63,15 @@ func expectMasterNotFlagged(sentinel, flag string) kit.Check {
 
 // expectMasterFlag expects a sentinel to flag the master with this name as has and not as lacks. Either may be empty.
 func expectMasterFlag(sentinel, name, has, lacks string) kit.Check {
-	return expect.That(fmt.Sprintf("%s flags %s %s and not %s", sentinel, name, has, lacks),
+	return sentinelkit.AboutMaster(sentinel, name, fmt.Sprintf("%s flags %s %s and not %s", sentinel, name, has, lacks),
 		fmt.Sprintf("%s 给 %s 打上 %s 标记，而没有 %s", sentinel, name, has, lacks),
-		probeMasterFields(sentinel, name, func(r *kit.Run, f map[string]string) (string, error) {
+		func(_ context.Context, r *kit.Run, f map[string]string) (string, error) {
 			seen := "flags " + f["flags"]
 			if has != "" && !expect.HasFlag(f, has) {
 				return seen, r.Errorf("the flag %s is missing", "缺少标记 %s", has)
 			}
 			return seen, expect.ErrorIf(r, expect.HasFlag(f, lacks), "it has the flag %s", "带有标记 %s", lacks)
-		})).In(downDetectionTimeout)
+		}).In(downDetectionTimeout)
 }
 
 // mastersBySentinel returns which node each running sentinel names as the master, by sentinel.

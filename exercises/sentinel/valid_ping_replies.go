@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"redislab/exercises/internal/sentinelkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -121,17 +122,18 @@ func expectSeenAsUpOrDown(a pingReply) kit.Check {
 	if a.valid {
 		en, zh = "the server that answers "+reply+" is up", "返回 "+reply+" 的服务器算正常"
 	}
-	return expect.That(en, zh, probeMasterFields(sentinel1, a.name, func(r *kit.Run, f map[string]string) (string, error) {
-		seen := r.Say("%s: flags %s", "%s：标记 %s", a.name, f["flags"])
-		if !a.valid {
-			return seen, expect.ErrorIf(r, !expect.HasFlag(f, "s_down"), "it is not s_down", "它不是 s_down")
-		}
-		passed := r.Lab.Clock().Now().Sub(watchStartVal.Or(r, time.Time{}))
-		if passed < downAfterVal.Or(r, 0)+2*pingPeriod {
-			return seen, r.Errorf("the limit has not passed", "时限还没有过")
-		}
-		return seen, expect.ErrorIf(r, expect.HasFlag(f, "s_down"), "it is s_down", "它是 s_down")
-	})).In(downDetectionTimeout)
+	return sentinelkit.AboutMaster(sentinel1, a.name, en, zh,
+		func(_ context.Context, r *kit.Run, f map[string]string) (string, error) {
+			seen := r.Say("%s: flags %s", "%s：标记 %s", a.name, f["flags"])
+			if !a.valid {
+				return seen, expect.ErrorIf(r, !expect.HasFlag(f, "s_down"), "it is not s_down", "它不是 s_down")
+			}
+			passed := r.Lab.Clock().Now().Sub(watchStartVal.Or(r, time.Time{}))
+			if passed < downAfterVal.Or(r, 0)+2*pingPeriod {
+				return seen, r.Errorf("the limit has not passed", "时限还没有过")
+			}
+			return seen, expect.ErrorIf(r, expect.HasFlag(f, "s_down"), "it is s_down", "它是 s_down")
+		}).In(downDetectionTimeout)
 }
 
 func expectScriptKilled() kit.Check {

@@ -1,5 +1,5 @@
-// Package sentinelkit holds the commands and checks that challenges and diagnoses about sentinels share. All of them
-// are about the master named lab.MyMaster.
+// Package sentinelkit holds the commands and checks that the lessons about sentinels share. Unless a function takes a
+// name, it is about the master named lab.MyMaster.
 //
 //	kit.Step{Commands: sentinelkit.SetQuorum("2", id), Checks: []kit.Check{sentinelkit.ReachesQuorum(id)}}
 package sentinelkit
@@ -35,14 +35,24 @@ func ReachesQuorum(sentinel string) kit.Check {
 		}).In(noticeTimeout)
 }
 
+// MasterJudge is a probe that is given the fields of a reply to SENTINEL MASTER.
+type MasterJudge func(ctx context.Context, r *kit.Run, fields map[string]string) (seen string, err error)
+
+// AboutMaster returns a check of what a sentinel says about the master with this name.
+func AboutMaster(sentinel, name, en, zh string, judge MasterJudge) kit.Check {
+	return expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
+		fields, err := expect.SentinelMaster(ctx, r, sentinel, name)
+		if err != nil {
+			return "", err
+		}
+		return judge(ctx, r, fields)
+	})
+}
+
 // SeesMasterDown expects a sentinel to mark the master as s_down.
 func SeesMasterDown(sentinel string) kit.Check {
-	return expect.That(sentinel+" considers the master down", sentinel+" 认为主节点已下线",
-		func(ctx context.Context, r *kit.Run) (string, error) {
-			f, err := expect.SentinelMaster(ctx, r, sentinel, lab.MyMaster)
-			if err != nil {
-				return "", err
-			}
+	return AboutMaster(sentinel, lab.MyMaster, sentinel+" considers the master down", sentinel+" 认为主节点已下线",
+		func(_ context.Context, r *kit.Run, f map[string]string) (string, error) {
 			return f["flags"], expect.ErrorIf(r, !expect.HasFlag(f, "s_down"), "not yet", "还没有")
 		}).In(noticeTimeout)
 }
