@@ -13,19 +13,15 @@ import (
 
 // expectAllAcquainted expects every handshake to be complete. cluster_known_nodes alone also counts those under way.
 func expectAllAcquainted() kit.Check {
-	return expect.That("all 5 nodes know each other", "5 个节点都互相认识",
-		func(ctx context.Context, r *kit.Run) (string, error) {
-			l, err := clusterkit.ReadLayout(ctx, r)
-			if err != nil {
-				return "", err
-			}
+	return clusterkit.AboutLayout("all 5 nodes know each other", "5 个节点都互相认识",
+		func(ctx context.Context, r *kit.Run, l clusterkit.Layout) (string, error) {
 			for _, id := range fiveNodes() {
 				if len(l.WhoKnows(id)) < len(fiveNodes()) {
 					return "", r.Errorf("some nodes don't know %s yet", "还有节点不认识 %s", id)
 				}
 			}
 			return probeKnownNodes(ctx, r, fiveNodes())
-		}).In(expect.GossipWithin)
+		})
 }
 
 // probeKnownNodes fails unless each of the nodes knows as many nodes as they are.

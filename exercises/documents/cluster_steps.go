@@ -103,16 +103,13 @@ func awaitReplicasInSync(ctx context.Context, r *kit.Run) error {
 func expectReplaced(old kit.Role, key string) kit.Check {
 	slot := lab.SlotOf(key)
 	name := kit.Textf("a replica has taken slot %d over from %s", "一个从节点接管了 %[2]s 的槽 %[1]d", slot, old.String())
-	return expect.That(name.En, name.Zh, func(ctx context.Context, r *kit.Run) (string, error) {
-		owner, err := expect.SlotOwner(ctx, r, slot)
-		if err != nil {
-			return "", err
-		}
-		if owner.Node == old.In(r) || owner.Node == "" {
+	judge := func(ctx context.Context, r *kit.Run, owner string) (string, error) {
+		if owner == old.In(r) || owner == "" {
 			return "", r.Errorf("no replica has been elected yet", "还没有从节点当选")
 		}
-		return clusterkit.SlotTakenOver(slot, owner.Node).Probe(ctx, r)
-	}).In(clusterkit.ElectionTimeout)
+		return clusterkit.SlotTakenOver(slot, owner).Probe(ctx, r)
+	}
+	return clusterkit.AboutOwner(slot, name.En, name.Zh, judge).In(clusterkit.ElectionTimeout)
 }
 
 // expectSlotByCRC expects node-1 to name the slot that the formula gives for a key without a hash tag.

@@ -15,12 +15,8 @@ import (
 )
 
 func expectKnownToAll(node kit.Role) kit.Check {
-	return expect.That("every member knows "+node.String(), "每个成员都认识 "+node.String(),
-		func(ctx context.Context, r *kit.Run) (string, error) {
-			l, err := clusterkit.ReadLayout(ctx, r)
-			if err != nil {
-				return "", err
-			}
+	return clusterkit.AboutLayout("every member knows "+node.String(), "每个成员都认识 "+node.String(),
+		func(ctx context.Context, r *kit.Run, l clusterkit.Layout) (string, error) {
 			id := node.In(r)
 			unaware := without(l.Members, l.WhoKnows(id)...)
 			if len(unaware) > 0 {
@@ -30,7 +26,7 @@ func expectKnownToAll(node kit.Role) kit.Check {
 				r.CiteFrom(ctx, member, r.Lab.MustNode(id).Addr(), id)
 			}
 			return strings.Join(l.Members, ", "), nil
-		}).In(expect.GossipWithin)
+		})
 }
 
 // expectMiddleRangeOwned cites the master to which redis-cli gives the odd slot.

@@ -14,13 +14,9 @@ import (
 // despiteFaults is like clusterkit.Needs, but allows faults. It heals them before a repair, which needs the network.
 func despiteFaults(rules ...clusterkit.Rule) kit.Need {
 	return func(ctx context.Context, r *kit.Run) error {
-		l, err := clusterkit.ReadLayout(ctx, r)
-		if err != nil {
-			return err
-		}
-		err = clusterkit.All(rules...)(ctx, r, l)
-		var unmet *kit.Unmet
-		if errors.As(err, &unmet) && unmet.Repair != nil && len(r.Lab.Faults()) > 0 {
+		err := clusterkit.All(rules...).Check(ctx, r)
+		unmet, isUnmet := errors.AsType[*kit.Unmet](err)
+		if isUnmet && unmet.Repair != nil && len(r.Lab.Faults()) > 0 {
 			return unmet.RepairedBy(kit.AtLab("heal"))
 		}
 		return err

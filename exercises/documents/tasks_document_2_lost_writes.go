@@ -130,16 +130,13 @@ func citeOrder(ctx context.Context, r *kit.Run, node string, reply int64) {
 }
 
 func expectOrdersLoserBack() kit.Check {
-	return expect.That("the old master is back, as a replica of the new one", "旧的主节点已经回来，成为新主节点的从节点",
-		func(ctx context.Context, r *kit.Run) (string, error) {
-			owner, err := expect.SlotOwner(ctx, r, lab.SlotOf(ordersKey))
-			if err != nil {
-				return "", err
-			}
+	return clusterkit.AboutOwner(lab.SlotOf(ordersKey),
+		"the old master is back, as a replica of the new one", "旧的主节点已经回来，成为新主节点的从节点",
+		func(ctx context.Context, r *kit.Run, owner string) (string, error) {
 			loser := ordersLoser.Or(r, "")
 			if loser == "" {
 				return "", r.Errorf("no master has lost writes yet", "还没有主节点丢失写入")
 			}
-			return expect.Follows(loser, owner.Node).Probe(ctx, r)
+			return expect.Follows(loser, owner).Probe(ctx, r)
 		}).In(expect.GossipWithin)
 }

@@ -192,18 +192,16 @@ func findTheSlotTask() kit.Step {
 
 // expectValueOnOwner expects a value on the key's present master. A failure names neither that node nor the value.
 func expectValueOnOwner(key, want string) kit.Check {
-	return expect.That(key+" has its old value", key+" 的值与原来相同", func(ctx context.Context, r *kit.Run) (string, error) {
-		owner, err := expect.SlotOwner(ctx, r, lab.SlotOf(key))
-		if err != nil {
-			return "", err
-		}
-		if !isRunning(r, owner.Node) {
+	judge := func(ctx context.Context, r *kit.Run, owner string) (string, error) {
+		if !isRunning(r, owner) {
 			return "", r.Errorf("no node answers for %s", "没有节点响应对 %s 的读取", key)
 		}
-		value, err := expect.Ask(ctx, r, owner.Node, "GET", key)
+		value, err := expect.Ask(ctx, r, owner, "GET", key)
 		if err != nil {
 			return "", err
 		}
 		return value, expect.ErrorIf(r, value != want, "not the right value", "值不对")
-	}).In(expect.GossipWithin)
+	}
+	return clusterkit.AboutOwner(lab.SlotOf(key), key+" has its old value", key+" 的值与原来相同", judge).
+		In(expect.GossipWithin)
 }

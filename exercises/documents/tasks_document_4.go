@@ -240,12 +240,8 @@ func needUnreadableKeyOnFourth(_ context.Context, _ *kit.Run, l clusterkit.Layou
 
 // expectAllSlotsSettled expects every running node to serve, and no slot to be moving. A failure doesn't say which.
 func expectAllSlotsSettled() kit.Check {
-	return expect.That("all slots are served, and none is moving", "所有槽都可用，且都不在迁移中",
-		func(ctx context.Context, r *kit.Run) (seen string, err error) {
-			l, err := clusterkit.ReadLayout(ctx, r)
-			if err != nil {
-				return "", err
-			}
+	return clusterkit.AboutLayout("all slots are served, and none is moving", "所有槽都可用，且都不在迁移中",
+		func(ctx context.Context, r *kit.Run, l clusterkit.Layout) (seen string, err error) {
 			unsettled := r.Errorf("not all slots are in order", "还有槽不正常")
 			hasDeadMaster := slices.ContainsFunc(l.Masters(), func(id string) bool { return !l.Runs(id) })
 			if hasDeadMaster || len(l.OpenSlots()) > 0 {
@@ -260,5 +256,5 @@ func expectAllSlotsSettled() kit.Check {
 				}
 			}
 			return seen, nil
-		}).In(expect.GossipWithin)
+		})
 }

@@ -153,12 +153,8 @@ func expectShardTakenOver(slot int, replica kit.Role) kit.Check {
 }
 
 func expectShardHasReplica(key string) kit.Check {
-	return expect.That("the master of "+key+" runs, and has a replica", key+" 的主节点在运行，且有从节点",
-		func(ctx context.Context, r *kit.Run) (string, error) {
-			l, err := clusterkit.ReadLayout(ctx, r)
-			if err != nil {
-				return "", err
-			}
+	return clusterkit.AboutLayout("the master of "+key+" runs, and has a replica", key+" 的主节点在运行，且有从节点",
+		func(ctx context.Context, r *kit.Run, l clusterkit.Layout) (string, error) {
 			master := l.Owner(lab.SlotOf(key))
 			if !l.Runs(master) {
 				return "", r.Errorf("its master is down", "它的主节点已宕机")
@@ -168,5 +164,5 @@ func expectShardHasReplica(key string) kit.Check {
 				return "", r.Errorf("its master has no replica", "它的主节点没有从节点")
 			}
 			return expect.Follows(replicas[0], master).Probe(ctx, r)
-		}).In(expect.GossipWithin)
+		})
 }

@@ -90,17 +90,14 @@ func LatestFailover(r *kit.Run, master string) (found lab.Failover, err error) {
 
 // SlotTakenOver expects that a slot has this new master according to most nodes, and that the node agrees.
 func SlotTakenOver(slot int, by string) kit.Check {
-	return expect.That(fmt.Sprintf("%s is the master of slot %d", by, slot), fmt.Sprintf("%s 成为槽 %d 的主节点", by, slot),
-		func(ctx context.Context, r *kit.Run) (string, error) {
-			o, err := expect.SlotOwner(ctx, r, slot)
-			if err != nil {
-				return "", err
-			}
-			if o.Node == "" {
+	return AboutOwner(slot, fmt.Sprintf("%s is the master of slot %d", by, slot),
+		fmt.Sprintf("%s 成为槽 %d 的主节点", by, slot),
+		func(ctx context.Context, r *kit.Run, owner string) (string, error) {
+			if owner == "" {
 				return "", r.Errorf("the slot has no master", "这个槽没有主节点")
 			}
-			if o.Node != by {
-				return "", r.Errorf("the master is %s", "主节点是 %s", o.Node)
+			if owner != by {
+				return "", r.Errorf("the master is %s", "主节点是 %s", owner)
 			}
 			info, err := expect.Section(ctx, r, by, "replication")
 			if err != nil {

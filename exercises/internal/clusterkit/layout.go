@@ -173,15 +173,33 @@ func ExpectGroup(en, zh string, judge Judge) kit.Check {
 	return expectCiting(en, zh, judge, Layout.citeGroup)
 }
 
-// Judge decides a check, and returns the nodes that prove it.
-type Judge func(r *kit.Run, l Layout) (proof []string, err error)
-
-func expectCiting(en, zh string, judge Judge, cite func(Layout, context.Context, *kit.Run, []string)) kit.Check {
+// AboutLayout returns a check of the layout that cites its own proof. It waits as long as gossip may take.
+func AboutLayout(en, zh string, judge func(context.Context, *kit.Run, Layout) (string, error)) kit.Check {
 	return expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
 		l, err := ReadLayout(ctx, r)
 		if err != nil {
 			return "", err
 		}
+		return judge(ctx, r, l)
+	}).In(expect.GossipWithin)
+}
+
+// AboutOwner returns a check of a slot's master according to most nodes. judge gets "" if the slot has none.
+func AboutOwner(slot int, en, zh string, judge func(context.Context, *kit.Run, string) (string, error)) kit.Check {
+	return expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
+		owner, err := expect.SlotOwner(ctx, r, slot)
+		if err != nil {
+			return "", err
+		}
+		return judge(ctx, r, owner.Node)
+	})
+}
+
+// Judge decides a check, and returns the nodes that prove it.
+type Judge func(r *kit.Run, l Layout) (proof []string, err error)
+
+func expectCiting(en, zh string, judge Judge, cite func(Layout, context.Context, *kit.Run, []string)) kit.Check {
+	return AboutLayout(en, zh, func(ctx context.Context, r *kit.Run, l Layout) (string, error) {
 		proof, err := judge(r, l)
 		var seen []kit.Text
 		var running []string
@@ -193,7 +211,7 @@ func expectCiting(en, zh string, judge Judge, cite func(Layout, context.Context,
 		}
 		cite(l, ctx, r, running)
 		return r.In(say.Join(seen, ", ", "，")), err
-	}).In(expect.GossipWithin)
+	})
 }
 
 // cite cites a running member's own line of CLUSTER NODES, and counts its slots for the reader.

@@ -25,13 +25,16 @@ const (
 
 // Needs returns the needs of a step on a cluster without faults. The rules share one reading of the nodes.
 func Needs(rules ...Rule) []kit.Need {
-	return []kit.Need{expect.NoFaults, func(ctx context.Context, r *kit.Run) error {
-		l, err := ReadLayout(ctx, r)
-		if err != nil {
-			return err
-		}
-		return All(rules...)(ctx, r, l)
-	}}
+	return []kit.Need{expect.NoFaults, All(rules...).Check}
+}
+
+// Check reads the layout, and applies the rule to it. It is a kit.Need.
+func (rule Rule) Check(ctx context.Context, r *kit.Run) error {
+	l, err := ReadLayout(ctx, r)
+	if err != nil {
+		return err
+	}
+	return rule(ctx, r, l)
 }
 
 // All returns the first error of some rules.
@@ -254,15 +257,11 @@ func HasKey(key, value string) Rule {
 // Stored expects a key to have a value on its present master. It sends MGET, so that other checks can count the
 // learner's GET.
 func Stored(key string) kit.Check {
-	return expect.That("the master of "+key+" has that key", key+" 的主节点上有这个键",
-		func(ctx context.Context, r *kit.Run) (string, error) {
-			owner, err := expect.SlotOwner(ctx, r, lab.SlotOf(key))
-			if err != nil {
-				return "", err
-			}
-			values, err := expect.Ask(ctx, r, owner.Node, "MGET", key)
+	return AboutOwner(lab.SlotOf(key), "the master of "+key+" has that key", key+" 的主节点上有这个键",
+		func(ctx context.Context, r *kit.Run, owner string) (string, error) {
+			values, err := expect.Ask(ctx, r, owner, "MGET", key)
 			if err == nil && values == "[<nil>]" {
-				return "", r.Errorf("%s has no value for %s", "%s 上没有 %s 的值", owner.Node, key)
+				return "", r.Errorf("%s has no value for %s", "%s 上没有 %s 的值", owner, key)
 			}
 			r.Cite(ctx, "", "")
 			return values, err
