@@ -72,9 +72,7 @@ func sortedSetRingStep() kit.Step {
 
 func severalMastersSteps() []kit.Step {
 	master := myKeyMasterRole()
-	replica := clusterkit.Role("key-replica", node1, func(r *kit.Run, l clusterkit.Layout) []string {
-		return l.Replicas(master.In(r))
-	})
+	replica := clusterkit.ReplicaRole("key-replica", node1, master)
 	id := replica.String()
 	read := kit.At(id, "get "+myKey1)
 	return []kit.Step{

@@ -25,7 +25,7 @@ func deployLesson() kit.Exercise {
 }
 
 func deploySteps() []kit.Step {
-	master := kit.Role{Name: "master", Default: node1, Candidates: leadingNodes, Follows: true}
+	master := watchedMasterRole()
 	replica := roleToKill("replica", node3, func(r *kit.Run) []string { // not a master that was killed and replaced
 		return runningOf(r, without(threeNodes(), master.In(r))...)
 	})

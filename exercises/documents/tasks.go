@@ -28,6 +28,13 @@ func following(roles ...kit.Role) []kit.Role {
 	return roles
 }
 
+// thirdNodeRole is the one of the three nodes that has neither of two other roles.
+func thirdNodeRole(name, usual string, first, second kit.Role) kit.Role {
+	return taskRole(name, usual, func(_ context.Context, r *kit.Run) ([]string, error) {
+		return without(threeNodes(), first.In(r), second.In(r)), nil
+	})
+}
+
 // fault is one way in which a diagnosis breaks the learner's nodes.
 type fault struct {
 	name     string

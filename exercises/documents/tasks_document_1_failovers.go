@@ -15,15 +15,11 @@ import (
 // preferredReplicaTask: the learner has the sentinels promote the replica with the worst priority. No number of
 // failovers would do that by luck.
 func preferredReplicaTask() kit.Step {
-	master := kit.Role{Name: "outgoing-master", Default: node2, Candidates: leadingNodes}
-	wanted := kit.Role{Name: "wanted-master", Default: node1}
-	wanted.Candidates = func(_ context.Context, r *kit.Run) ([]string, error) {
+	master := taskRole("outgoing-master", node2, leadingNodes)
+	wanted := taskRole("wanted-master", node1, func(_ context.Context, r *kit.Run) ([]string, error) {
 		return without(threeNodes(), master.In(r)), nil
-	}
-	rival := kit.Role{Name: "rival-replica", Default: node3}
-	rival.Candidates = func(_ context.Context, r *kit.Run) ([]string, error) {
-		return without(threeNodes(), master.In(r), wanted.In(r)), nil
-	}
+	})
+	rival := thirdNodeRole("rival-replica", node3, master, wanted)
 	old, id, other := master.String(), wanted.String(), rival.String()
 	setPriority := func(node, priority string) kit.Cmd { return cli(node, "config set replica-priority "+priority) }
 	nextInfo, failover := kit.AtLab("wait 12s"), cli(sentinel1, "sentinel failover mymaster")
@@ -34,7 +30,7 @@ func preferredReplicaTask() kit.Step {
 	}
 	return kit.Step{
 		Name:  "task",
-		Roles: following(master, wanted, rival),
+		Roles: []kit.Role{master, wanted, rival},
 		Needs: append([]kit.Need{expect.NoFaults, expect.Running(threeSentinels()...)}, watchedGroupNeeds(master)...),
 		Do: expect.Sequence(shortenFailovers, shortenDownAfter,
 			kit.Lines(setPriority(id, "200"), setPriority(other, "100"), setPriority(old, "100")),
@@ -109,9 +105,7 @@ func expectPromotedBySentinels(node kit.Role) kit.Check {
 func slotMasterTask() kit.Step {
 	slot := lab.SlotOf(myKey3)
 	master := clusterkit.OwnerRole("slot-master", node2, slot)
-	replica := clusterkit.Role("slot-replica", node6, func(r *kit.Run, l clusterkit.Layout) []string {
-		return l.Replicas(master.In(r))
-	})
+	replica := clusterkit.ReplicaRole("slot-replica", node6, master)
 	bystander := clusterkit.OtherMasterRole("slot-bystander", node5, master)
 	leftDead := clusterkit.Role("left-dead", node3, func(_ *kit.Run, l clusterkit.Layout) []string {
 		return firstFilled(without(l.Members, l.Where(l.Runs)...), l.Members)

@@ -27,9 +27,7 @@ const (
 // lostOrdersTask: the learner makes a failover lose writes that a program had got acknowledged.
 func lostOrdersTask() kit.Step {
 	master := clusterkit.OwnerRole("orders-master", node2, lab.SlotOf(ordersKey))
-	replica := clusterkit.Role("orders-replica", node6, func(r *kit.Run, l clusterkit.Layout) []string {
-		return l.Replicas(master.In(r))
-	})
+	replica := clusterkit.ReplicaRole("orders-replica", node6, master)
 	bystander := clusterkit.OtherMasterRole("orders-bystander", node1, master)
 	id := master.String()
 	isolate, heal := kit.AtLab("isolate "+id), kit.AtLab("heal")

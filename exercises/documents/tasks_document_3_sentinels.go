@@ -20,9 +20,7 @@ func findTheMasterTask() []kit.Step {
 	replica := taskRole("first-replica", node3, func(_ context.Context, r *kit.Run) ([]string, error) {
 		return runningOf(r, without(threeNodes(), master.In(r))...), nil
 	})
-	third := taskRole("third-node", node1, func(_ context.Context, r *kit.Run) ([]string, error) {
-		return without(threeNodes(), master.In(r), replica.In(r)), nil
-	})
+	third := thirdNodeRole("third-node", node1, master, replica)
 	return diagnosis(
 		kit.Step{
 			Roles: []kit.Role{master, replica, third},

@@ -69,9 +69,7 @@ func chosenReplicaTask() kit.Step {
 	favourite := taskRole("favourite", node1, func(ctx context.Context, r *kit.Run) ([]string, error) {
 		return withSmallerRunID(ctx, r, without(threeNodes(), master.In(r)))
 	})
-	wanted := taskRole("wanted", node3, func(_ context.Context, r *kit.Run) ([]string, error) {
-		return without(threeNodes(), master.In(r), favourite.In(r)), nil
-	})
+	wanted := thirdNodeRole("wanted", node3, master, favourite)
 	old, loser, winner := master.String(), favourite.String(), wanted.String()
 	kill, failover := kit.AtLab("kill "+old), kit.AtLab("wait 60s")
 	const priority, usual = "replica-priority", "100"

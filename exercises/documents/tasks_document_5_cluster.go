@@ -83,9 +83,7 @@ func operateTask() kit.Step {
 	first := clusterkit.OwnerRole("first-lost", node6, hotSlot)
 	second := clusterkit.OwnerRole("second-lost", node4, lastSlot)
 	replicaOf := func(master kit.Role, usual string) kit.Role {
-		return clusterkit.Role(master.Name+"-replica", usual, func(r *kit.Run, l clusterkit.Layout) []string {
-			return l.Replicas(master.In(r))
-		})
+		return clusterkit.ReplicaRole(master.Name+"-replica", usual, master)
 	}
 	firstReplica, secondReplica, spare := replicaOf(first, node2), replicaOf(second, node3), replicaOf(survivor, node7)
 	failover := func(replica kit.Role, how string) kit.Cmd { return cli(replica.String(), "cluster failover "+how) }

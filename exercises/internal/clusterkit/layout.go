@@ -151,6 +151,11 @@ func OtherMasterRole(name, usual string, other kit.Role) kit.Role {
 	})
 }
 
+// ReplicaRole is a replica of the master that has another role.
+func ReplicaRole(name, usual string, master kit.Role) kit.Role {
+	return Role(name, usual, func(r *kit.Run, l Layout) []string { return l.Replicas(master.In(r)) })
+}
+
 // VictimRole is the master of a slot, for the learner to kill. Once it is down, it keeps the role.
 func VictimRole(usual string, slot int) kit.Role {
 	const name kit.Key[string] = "victim"
