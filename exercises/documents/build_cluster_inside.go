@@ -152,7 +152,6 @@ func suspectAndElectSteps() []kit.Step {
 		return []string{l.Owner(slot)}
 	})
 	observer := clusterkit.OtherMasterRole("observer", node2, replica)
-	hasFailed := func(node string) kit.Check { return expect.Considers(observer.String(), node, lab.HealthFail) }
 	needOneDownAtMost := func(ctx context.Context, r *kit.Run, l clusterkit.Layout) error {
 		if l.Runs(master.In(r)) && !l.Runs(replica.In(r)) {
 			return clusterkit.HealthyExcept(replica)(ctx, r, l)
@@ -167,7 +166,7 @@ func suspectAndElectSteps() []kit.Step {
 			Commands: []kit.Cmd{kit.AtLab("kill " + replica.String())},
 			Messages: suspicionsAndFail(),
 			Checks: []kit.Check{
-				expect.Down(replica.String()), expect.OfRole(replica, hasFailed).In(clusterkit.ElectionTimeout),
+				expect.Down(replica.String()), expectFailed(observer.String(), replica),
 			},
 		},
 		{

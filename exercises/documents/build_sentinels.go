@@ -104,13 +104,8 @@ func shortenFailovers(ctx context.Context, r *kit.Run) error {
 
 func expectKeyOnAllThree() kit.Check {
 	return expect.That("the master and both replicas have your key", "主节点和两个从节点上都有你写入的键",
-		func(ctx context.Context, r *kit.Run) (seen string, err error) {
-			for _, id := range threeNodes() {
-				if seen, err = expectAnyKey(id).Probe(ctx, r); err != nil {
-					return r.Say("%s: %s", "%s：%s", id, seen), err
-				}
-			}
-			return seen, nil
+		func(ctx context.Context, r *kit.Run) (string, error) {
+			return probeEach(ctx, r, threeNodes(), expectAnyKey)
 		}).In(expect.SyncWithin)
 }
 

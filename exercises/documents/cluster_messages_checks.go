@@ -25,14 +25,10 @@ func expectAllAcquainted() kit.Check {
 }
 
 // probeKnownNodes fails unless each of the nodes knows as many nodes as they are.
-func probeKnownNodes(ctx context.Context, r *kit.Run, nodes []string) (seen string, err error) {
-	for _, id := range nodes {
-		seen, err = expect.ClusterInfo(id, "cluster_known_nodes", fmt.Sprint(len(nodes))).Probe(ctx, r)
-		if err != nil {
-			return r.Say("%s: %s", "%s：%s", id, seen), err
-		}
-	}
-	return seen, nil
+func probeKnownNodes(ctx context.Context, r *kit.Run, nodes []string) (string, error) {
+	return probeEach(ctx, r, nodes, func(id string) kit.Check {
+		return expect.ClusterInfo(id, "cluster_known_nodes", fmt.Sprint(len(nodes)))
+	})
 }
 
 // expectBorderKeyOn lists the slot's keys, because a GET could be redirected and would count as the learner's.

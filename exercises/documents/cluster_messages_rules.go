@@ -2,8 +2,8 @@ package documents
 
 import (
 	"context"
+	"fmt"
 	"slices"
-	"strconv"
 
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/internal/program"
@@ -44,15 +44,15 @@ func needBorderSlotAtSource(_ context.Context, _ *kit.Run, l clusterkit.Layout) 
 		return nil
 	}
 	return kit.Unmetf("slot %d is on %s, but this step needs it on node-3", "槽 %d 在 %s 上，但这一步需要它在 node-3 上",
-		borderSlot, owner).RepairedBy(moveBorderSlotBack()...)
+		borderSlot, owner).RepairedBy(moveSlot(borderSlot, node3)...)
 }
 
-func moveBorderSlotBack() []kit.Cmd {
-	slot := strconv.Itoa(borderSlot)
+// moveSlot returns the lab's commands that move a slot with few keys to another master.
+func moveSlot(slot int, to string) []kit.Cmd {
 	return []kit.Cmd{
-		kit.AtLab("open-slot " + slot + " " + node3),
-		kit.AtLab("move-keys " + slot + " 100"),
-		kit.AtLab("close-slot " + slot + " " + node3),
+		kit.AtLab(fmt.Sprintf("open-slot %d %s", slot, to)),
+		kit.AtLab(fmt.Sprintf("move-keys %d 100", slot)),
+		kit.AtLab(fmt.Sprintf("close-slot %d %s", slot, to)),
 	}
 }
 

@@ -57,7 +57,7 @@ func psyncRequestSteps() []kit.Step {
 			Name:     "ask-all",
 			Needs:    psyncNeeds(node2),
 			Commands: []kit.Cmd{kit.At(node1, "PSYNC ? -1")},
-			Checks:   []kit.Check{servesFullResync()},
+			Checks:   []kit.Check{expect.PSyncGot(node1, expect.FullResync)},
 		},
 		{
 			Name:     "ask-rest",
@@ -65,7 +65,7 @@ func psyncRequestSteps() []kit.Step {
 			Needs:    psyncNeeds(node2),
 			Commands: []kit.Cmd{kit.At(node1, "PSYNC "+id.String()+" "+next.String())},
 			Look:     []kit.Cmd{infoLines(node1, "replication", "master_repl")},
-			Checks:   []kit.Check{servesPartialResync()},
+			Checks:   []kit.Check{expect.PSyncGot(node1, expect.PartialResync)},
 		},
 	}
 }

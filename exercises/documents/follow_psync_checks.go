@@ -105,10 +105,6 @@ func offsetGrows() kit.Check {
 		Named("node-1 has passed on a new write", "node-1 转发了新的写入")
 }
 
-// servesFullResync and servesPartialResync are about the learner's own PSYNC. For a replica's, use expectResync.
-func servesFullResync() kit.Check    { return expect.PSyncGot(node1, expect.FullResync) }
-func servesPartialResync() kit.Check { return expect.PSyncGot(node1, expect.PartialResync) }
-
 // hasNewRunID expects a node to have started during the step. The node may be down when the step begins.
 func hasNewRunID(node string) kit.Check {
 	read := func(ctx context.Context, r *kit.Run) (string, error) {

@@ -198,7 +198,6 @@ func failoverSteps() []kit.Step {
 	observer, promoted := clusterkit.OtherMasterRole("observer", node2, victim), promotedRole()
 	entry := entryRole(promoted)
 	dead, via := victim.String(), entry.String()
-	hasFailed := func(node string) kit.Check { return expect.Considers(observer.String(), node, lab.HealthFail) }
 	return []kit.Step{
 		{
 			Name:     "detect",
@@ -208,7 +207,7 @@ func failoverSteps() []kit.Step {
 			Commands: []kit.Cmd{kit.AtLab("kill " + dead)},
 			Look:     []kit.Cmd{cli(observer.String(), "cluster nodes | grep master")},
 			Messages: suspicionsAndFail(),
-			Checks:   []kit.Check{expect.Down(dead), expect.OfRole(victim, hasFailed).In(clusterkit.ElectionTimeout)},
+			Checks:   []kit.Check{expect.Down(dead), expectFailed(observer.String(), victim)},
 		},
 		{
 			Name:     "recover",

@@ -65,16 +65,13 @@ func expectCopy(replica, master string) kit.Check {
 
 // needData needs a key on a master, if that runs.
 func needData(master string) kit.Need {
-	return func(ctx context.Context, r *kit.Run) error {
-		if !isRunning(r, master) {
-			return nil
-		}
+	return ifRunning(master, func(ctx context.Context, r *kit.Run) error {
 		count, err := expect.Ask(ctx, r, master, "DBSIZE")
 		if err != nil || count != "0" {
 			return err
 		}
 		return kit.Unmetf("your keys are gone from %s", "%s 上你的键都不见了", master).RepairedBy(cli(master, "set name king"))
-	}
+	})
 }
 
 // newWrite is the task to write anything new to node-1.

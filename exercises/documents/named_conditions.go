@@ -4,8 +4,10 @@ import (
 	"context"
 	"slices"
 
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
+	"redislab/lab"
 )
 
 // In goal mode, the names of a step's checks are its goal. So a check of two conditions has a name that states both.
@@ -15,8 +17,24 @@ func expectBoth(first, second kit.Check) kit.Check {
 	return expect.Both(first, second).Named(first.Name.En+", and "+second.Name.En, first.Name.Zh+"，且 "+second.Name.Zh)
 }
 
+// probeEach probes a check on each node. It returns what the last one saw, or names the first node that fails.
+func probeEach(ctx context.Context, r *kit.Run, ids []string, check func(string) kit.Check) (seen string, err error) {
+	for _, id := range ids {
+		if seen, err = check(id).Probe(ctx, r); err != nil {
+			return r.Say("%s: %s", "%s：%s", id, seen), err
+		}
+	}
+	return seen, nil
+}
+
 func expectBothDown(a, b string) kit.Check {
 	return expect.Both(expect.Down(a), expect.Down(b)).Named(a+" and "+b+" are down", a+" 和 "+b+" 都已不在运行")
+}
+
+// expectFailed expects an observer to mark the node with this role as failed.
+func expectFailed(observer string, role kit.Role) kit.Check {
+	hasFailed := func(node string) kit.Check { return expect.Considers(observer, node, lab.HealthFail) }
+	return expect.OfRole(role, hasFailed).In(clusterkit.ElectionTimeout)
 }
 
 func expectMaster(node string) kit.Check {

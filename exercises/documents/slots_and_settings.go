@@ -65,7 +65,7 @@ func clusterSettingSteps(master kit.Role) []kit.Step {
 			Answer:   expect.Answer("reads", expect.If(refusesReads, "nothing")),
 			Commands: []kit.Cmd{shard.kill(), kit.AtLab("wait 7s"), kit.At(id, "get hello")},
 			Checks: []kit.Check{
-				expectBothDown(shard.master.String(), shard.replica.String()), shard.expectFailed(id), refusesReads,
+				expectBothDown(shard.master.String(), shard.replica.String()), expectFailed(id, shard.master), refusesReads,
 			},
 		},
 		{
@@ -117,9 +117,4 @@ func (s lostShard) needDead(_ context.Context, r *kit.Run, l clusterkit.Layout) 
 	}
 	return kit.Unmetf("%s runs, but this step needs its whole shard down", "%s 在运行，但这一步需要它所在的分片全部宕机", nodes[i]).
 		RepairedBy(kit.AtLab("kill " + nodes[i]))
-}
-
-func (s lostShard) expectFailed(observer string) kit.Check {
-	hasFailed := func(node string) kit.Check { return expect.Considers(observer, node, lab.HealthFail) }
-	return expect.OfRole(s.master, hasFailed).In(clusterkit.ElectionTimeout)
 }

@@ -113,14 +113,15 @@ func reviveMember(member kit.Role) expect.Action {
 	}
 }
 
-// expectSixServeAllSlots counts slots, since cluster_state is also ok on a node that doesn't require full coverage.
 func expectSixServeAllSlots() kit.Check {
-	serves := func(node string) kit.Check {
-		hasAllSlots := expect.ClusterInfo(node, "cluster_slots_ok", fmt.Sprint(lab.SlotCount))
-		return expect.Both(hasAllSlots, expect.ClusterInfo(node, "cluster_state", "ok"))
-	}
-	return expect.EachNode(serves).In(clusterkit.ElectionTimeout).
+	return expect.EachNode(servesAllSlots).In(clusterkit.ElectionTimeout).
 		Named("all six nodes report that all 16384 slots work", "六个节点都报告 16384 个槽全部正常")
+}
+
+// servesAllSlots counts slots, since cluster_state is also ok on a node that doesn't require full coverage.
+func servesAllSlots(node string) kit.Check {
+	hasAllSlots := expect.ClusterInfo(node, "cluster_slots_ok", fmt.Sprint(lab.SlotCount))
+	return expect.Both(hasAllSlots, expect.ClusterInfo(node, "cluster_state", "ok"))
 }
 
 // keysBeforeOutage has the cluster's keys before the fault, after which some masters can't be asked.

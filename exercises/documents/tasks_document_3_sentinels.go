@@ -153,14 +153,12 @@ func namedWithoutProof(ctx context.Context, r *kit.Run, sentinel string) (string
 }
 
 func expectFollowedByTheRest(master string) kit.Check {
-	return kit.Check{Probe: func(ctx context.Context, r *kit.Run) (seen string, err error) {
+	return kit.Check{Probe: func(ctx context.Context, r *kit.Run) (string, error) {
 		others := runningOf(r, without(threeNodes(), master)...)
-		for _, id := range others {
-			if seen, err = expect.Follows(id, master).Probe(ctx, r); err != nil {
-				return r.Say("%s: %s", "%s：%s", id, seen), err
-			}
+		if len(others) == 0 {
+			return "", r.Errorf("no other node runs", "没有其他节点在运行")
 		}
-		return seen, expect.ErrorIf(r, len(others) == 0, "no other node runs", "没有其他节点在运行")
+		return probeEach(ctx, r, others, func(id string) kit.Check { return expect.Follows(id, master) })
 	}}
 }
 

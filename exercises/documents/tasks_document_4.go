@@ -28,14 +28,9 @@ func heartbeatTask() kit.Step {
 	write, start, join := kit.At(node2, "set city oslo"), program.Server(node1), kit.At(node1, slaveOf(node2))
 	inFile := program.Append("node-1/redis.conf", slaveOf(node2))
 	return kit.Step{
-		Name:  "task",
-		Needs: []kit.Need{expect.NoFaults, expect.Running(node2, node3), needOneMaster(node2, 0)},
-		Do: func(ctx context.Context, r *kit.Run) error {
-			if !isRunning(r, node1) {
-				return nil
-			}
-			return r.Lab.Do(ctx, "stop "+node1)
-		},
+		Name:     "task",
+		Needs:    []kit.Need{expect.NoFaults, expect.Running(node2, node3), needOneMaster(node2, 0)},
+		Do:       ifRunning(node1, func(ctx context.Context, r *kit.Run) error { return r.Lab.Do(ctx, "stop "+node1) }),
 		Commands: []kit.Cmd{require("2"), write, inFile, start},
 		Look:     []kit.Cmd{infoLines(node2, "replication", "slave")},
 		Messages: []kit.Messages{kit.See(message.Ack).From(node1).First(1)},
@@ -231,9 +226,8 @@ func needUnreadableKeyOnFourth(_ context.Context, _ *kit.Run, l clusterkit.Layou
 	if l.Owner(slot) == node4 {
 		return nil
 	}
-	target := fmt.Sprint(slot, " ", node4)
-	return kit.Unmetf("this task needs slot %d on node-4", "这个任务需要槽 %d 在 node-4 上", slot).RepairedBy(
-		kit.AtLab("open-slot "+target), kit.AtLab(fmt.Sprint("move-keys ", slot, " 100")), kit.AtLab("close-slot "+target))
+	return kit.Unmetf("this task needs slot %d on node-4", "这个任务需要槽 %d 在 node-4 上", slot).
+		RepairedBy(moveSlot(slot, node4)...)
 }
 
 // expectAllSlotsSettled expects every running node to serve, and no slot to be moving. A failure doesn't say which.
@@ -246,10 +240,7 @@ func expectAllSlotsSettled() kit.Check {
 				return "", unsettled
 			}
 			for _, id := range l.Where(l.Runs) {
-				isServing := expect.Both(
-					expect.ClusterInfo(id, "cluster_slots_ok", fmt.Sprint(lab.SlotCount)),
-					expect.ClusterInfo(id, "cluster_state", "ok"))
-				if seen, err = isServing.Probe(ctx, r); err != nil {
+				if seen, err = servesAllSlots(id).Probe(ctx, r); err != nil {
 					return "", unsettled
 				}
 			}
