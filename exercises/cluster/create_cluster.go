@@ -70,7 +70,7 @@ func createClusterLesson() kit.Exercise {
 				Checks: []kit.Check{
 					expectSlotRanges("0-5460 node-1, 5461-10922 node-2, 10923-16383 node-3").For(58, 136, 138),
 					expectOneReplicaEach().For(58, 134, 135),
-					expectClusterInfoOnAll("cluster_state", "ok").For(58, 134),
+					clusterkit.AllReport("cluster_state", "ok").For(58, 134),
 				},
 			},
 			{
@@ -117,11 +117,6 @@ func writeLeftoverKey(ctx context.Context, r *kit.Run) error {
 		return clusterkit.SendHidden(ctx, r, node2, "SET hello world")
 	})
 	return errors.Join(err, clusterkit.SendHidden(ctx, r, node2, "CLUSTER DELSLOTS 866", "CONFIG SET cluster-require-full-coverage yes"))
-}
-
-// expectClusterInfoOnAll expects a field of CLUSTER INFO to have this value on every node.
-func expectClusterInfoOnAll(field, want string) kit.Check {
-	return expect.EachNode(func(node string) kit.Check { return expect.ClusterInfo(node, field, want) })
 }
 
 // expectInClusterMode expects every node to run with cluster-enabled yes.

@@ -106,15 +106,8 @@ func writeByClusterClient(ctx context.Context, r *kit.Run) error {
 			return err
 		}
 	}
-	c := r.Lab.ClusterClient(func(o *redis.ClusterOptions) { o.Addrs = o.Addrs[:1] })
-	defer func() { _ = c.Close() }() // the lab closes the client again, which does no harm
-	_, err := c.Pipelined(ctx, func(p redis.Pipeliner) error {
-		for i := range spreadKeyCount {
-			p.Set(ctx, fmt.Sprint("key:", i), i, 0)
-		}
-		return nil
-	})
-	return err
+	set := func(p redis.Pipeliner, i int) { p.Set(ctx, fmt.Sprint("key:", i), i, 0) }
+	return clusterkit.Pipeline(ctx, r, spreadKeyCount, set, func(o *redis.ClusterOptions) { o.Addrs = o.Addrs[:1] })
 }
 
 // keyCounts returns the number of keys on every master, and their sum.

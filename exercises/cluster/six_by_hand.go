@@ -36,7 +36,7 @@ func manualSixNodesLesson() kit.Exercise {
 				Name: "chain",
 				Look: []kit.Cmd{kit.At(node1, "CLUSTER NODES")},
 				Checks: []kit.Check{
-					expectInClusterMode().For(295), expectClusterInfoOnAll("cluster_known_nodes", "6").For(139, 295),
+					expectInClusterMode().For(295), clusterkit.AllReport("cluster_known_nodes", "6").For(139, 295),
 				},
 			},
 			{

@@ -37,7 +37,7 @@ func proxyLesson() kit.Exercise {
 			{
 				Name:   "alone",
 				Answer: expect.Answer("goes-on", expect.If(expectProxyGone(), "nothing")),
-				Do:     stopProxy,
+				Do:     clusterkit.StopProxy,
 				Checks: []kit.Check{expectProxyGone().For(329), expect.Reply(node3, "bar", "GET", "foo").For(330)},
 			},
 		},
@@ -134,12 +134,6 @@ func expectFourHops() kit.Check {
 		seen := r.Say("fastest GET: %s from the master, %s through the proxy", "最快的 GET：直接读取 %s，经过代理 %s", a, b)
 		return seen, expect.ErrorIf(r, a < 2*oneWayDelay || b < 4*oneWayDelay, "faster than the network", "比网络还快")
 	})
-}
-
-// stopProxy stops the proxy while all nodes keep running.
-func stopProxy(_ context.Context, r *kit.Run) error {
-	r.Lab.StopProxy()
-	return nil
 }
 
 func expectProxyGone() kit.Check {

@@ -38,9 +38,6 @@ func assemblySteps() []kit.Step {
 	for _, id := range sixNodes()[1:] {
 		meet = append(meet, cli(node1, "cluster meet {host:"+id+"} {port:"+id+"}"))
 	}
-	allReport := func(field, want string) kit.Check {
-		return expect.EachNode(func(node string) kit.Check { return expect.ClusterInfo(node, field, want) })
-	}
 	return []kit.Step{
 		{
 			Name:   "slot",
@@ -64,7 +61,7 @@ func assemblySteps() []kit.Step {
 				cli(node2, "cluster addslotsrange 5462 10922"),
 				cli(node3, "cluster addslotsrange 10923 16383"),
 			},
-			Checks: []kit.Check{expectThreeMasters(), allReport("cluster_state", "ok")},
+			Checks: []kit.Check{expectThreeMasters(), clusterkit.AllReport("cluster_state", "ok")},
 		},
 		{
 			Name:  "replicate",

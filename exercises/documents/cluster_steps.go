@@ -35,14 +35,13 @@ func startSixNodesStep() kit.Step {
 func createCommand() kit.Cmd { return kit.AtLab(program.Create(sixNodes()...).Line + " --cluster-yes") }
 
 func createStep() kit.Step {
-	isUp := func(node string) kit.Check { return expect.ClusterInfo(node, "cluster_state", "ok") }
 	started := []kit.Need{expect.Running(sixNodes()...), expect.NoFaults, clusterkit.InClusterMode}
 	return kit.Step{
 		Name:     "create",
 		Needs:    append(started, clusterkit.Needs(needCreatable)...),
 		Commands: []kit.Cmd{createCommand()},
 		Messages: []kit.Messages{kit.See(message.Meet).First(2)},
-		Checks:   []kit.Check{expectThreeMasters(), expectReplicaForEach(), expect.EachNode(isUp)},
+		Checks:   []kit.Check{expectThreeMasters(), expectReplicaForEach(), clusterkit.AllReport("cluster_state", "ok")},
 	}
 }
 

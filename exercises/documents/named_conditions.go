@@ -2,7 +2,6 @@ package documents
 
 import (
 	"context"
-	"slices"
 
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
@@ -59,12 +58,4 @@ func expectReconnect(replica string) kit.Check {
 	c := expect.ReplicaReconnected(replica, node1, expect.PartialResync)
 	c.Begin = expect.StoreSyncs(node1)
 	return c
-}
-
-// answerByResync returns a Step.Answer: "partial" or "full". One of the step's checks must store the master's syncs.
-func answerByResync(replica, master string, more ...expect.Case) func(context.Context, *kit.Run) (string, error) {
-	return expect.Shown(slices.Concat([]expect.Case{
-		expect.If(expect.ReplicaResynced(replica, master, expect.PartialResync), "partial"),
-		expect.If(expect.ReplicaResynced(replica, master, expect.FullResync), "full"),
-	}, more)...)
 }

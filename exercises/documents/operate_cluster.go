@@ -183,13 +183,10 @@ func twoMastersStep() kit.Step {
 	suspectsBoth := expect.Both(expect.OfRole(first, suspected), expect.OfRole(second, suspected)).Named(name.En, name.Zh)
 	isDown := expect.ClusterInfo(survivor.String(), "cluster_state", "fail")
 	return kit.Step{
-		Name:  "two-masters",
-		Roles: []kit.Role{survivor, first, second},
-		Needs: []kit.Need{expect.NoFaults, needOthers},
-		Do: func(_ context.Context, r *kit.Run) error {
-			r.Lab.StopProxy()
-			return nil
-		},
+		Name:     "two-masters",
+		Roles:    []kit.Role{survivor, first, second},
+		Needs:    []kit.Need{expect.NoFaults, needOthers},
+		Do:       clusterkit.StopProxy,
 		Answer:   expect.Answer("both", expect.If(isDown, "none")),
 		Commands: []kit.Cmd{kit.AtLab("kill " + first.String() + " " + second.String())},
 		Look:     []kit.Cmd{cli(survivor.String(), "get hello")},

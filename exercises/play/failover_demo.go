@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -128,12 +129,7 @@ func storePartitionSides(ctx context.Context, r *kit.Run) error {
 	if err != nil {
 		return err
 	}
-	var rest []string
-	for _, n := range r.Lab.Nodes() {
-		if n.ID() != master.ID() && n.State() == lab.StateUp {
-			rest = append(rest, n.ID())
-		}
-	}
+	rest := clusterkit.OtherRunningNodes(r, master.ID())
 	if err := r.Lab.Ledger().Verify(ctx, master.Client()); err != nil {
 		return err
 	}

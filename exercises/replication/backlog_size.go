@@ -38,7 +38,7 @@ func backlogSizeLesson() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:     "short",
-				Answer:   answerFullOrPartial(node2, node1),
+				Answer:   replkit.AnswerByResync(node2, node1),
 				Do:       expect.StoreSyncs(node1),
 				Commands: replicaAbsenceCommands(8_000),
 				Checks: []kit.Check{
@@ -49,7 +49,7 @@ func backlogSizeLesson() kit.Exercise {
 			},
 			{
 				Name:     "long",
-				Answer:   answerFullOrPartial(node2, node1),
+				Answer:   replkit.AnswerByResync(node2, node1),
 				Do:       expect.StoreSyncs(node1),
 				Commands: replicaAbsenceCommands(100_000),
 				Checks: []kit.Check{

@@ -39,7 +39,7 @@ func promotionLesson() kit.Exercise {
 			},
 			{
 				Name:   "sibling",
-				Answer: answerFullOrPartial(node3, node2),
+				Answer: replkit.AnswerByResync(node3, node2),
 				Do: expect.Sequence(expect.CaughtUp(node1, node2, node3), replkit.StoreRunAndReplID(node1), storeOffset(lastSharedOffsetVal),
 					replkit.Kill(node1), expect.StoreSyncs(node2)),
 				Commands: []kit.Cmd{kit.At(node2, "REPLICAOF NO ONE"), replkit.ReplicaOf(node3, node2), kit.At(node2, "SET new era")},

@@ -29,7 +29,7 @@ func replicaDiesLesson() kit.Exercise {
 			{
 				Name:     "catches-up",
 				Do:       expect.Sequence(replkit.FillKeys(node1, "missed", 200, "news"), expect.StoreSyncs(node1)),
-				Answer:   answerFullOrPartial(node2, node1),
+				Answer:   replkit.AnswerByResync(node2, node1),
 				Commands: []kit.Cmd{program.Server(node2)},
 				Checks: []kit.Check{
 					expect.Follows(node2, node1).For(21),
@@ -40,7 +40,7 @@ func replicaDiesLesson() kit.Exercise {
 			{
 				Name:     "new-disk",
 				Do:       expect.Sequence(replkit.Kill(node2), wipeData(node2), expect.StoreSyncs(node1)),
-				Answer:   answerFullOrPartial(node2, node1),
+				Answer:   replkit.AnswerByResync(node2, node1),
 				Commands: []kit.Cmd{program.Server(node2)},
 				Checks: []kit.Check{
 					expect.Follows(node2, node1).For(21),
@@ -51,7 +51,7 @@ func replicaDiesLesson() kit.Exercise {
 			{
 				Name:     "link-only",
 				Do:       expect.StoreSyncs(node1),
-				Answer:   answerFullOrPartial(node2, node1),
+				Answer:   replkit.AnswerByResync(node2, node1),
 				Commands: []kit.Cmd{kit.At(node1, "CLIENT KILL TYPE replica")},
 				Checks: []kit.Check{
 					expect.ReplicaResynced(node2, node1, expect.PartialResync).For(21),

@@ -22,7 +22,7 @@ func restartsLesson() kit.Exercise {
 		Steps: []kit.Step{
 			{
 				Name:   "run-id",
-				Answer: answerFullOrPartial(node2, node1),
+				Answer: replkit.AnswerByResync(node2, node1),
 				Do: expect.Sequence(replkit.FillKeys(node1, "page", 100, "text"), expect.CaughtUp(node1, node2),
 					replkit.StoreRunAndReplID(node2), expect.StoreSyncs(node1)),
 				Commands: []kit.Cmd{
@@ -44,7 +44,7 @@ func restartsLesson() kit.Exercise {
 					kit.AtLab("kill " + node2),
 					program.Server(node2),
 				},
-				Answer: answerFullOrPartial(node2, node1),
+				Answer: replkit.AnswerByResync(node2, node1),
 				Checks: []kit.Check{
 					replkit.RunIDChanged(node2, true).For(184),
 					expect.Follows(node2, node1),

@@ -51,10 +51,3 @@ func callsDuring(ctx context.Context, r *kit.Run, command string, do expect.Acti
 	err = expect.Sequence(count, do, count)(ctx, r)
 	return calls, err
 }
-
-// answerFullOrPartial returns a Step.Answer that says how a replica has caught up since expect.StoreSyncs.
-func answerFullOrPartial(replica, master string) func(context.Context, *kit.Run) (string, error) {
-	return expect.Shown(
-		expect.If(expect.ReplicaResynced(replica, master, expect.PartialResync), "partial"),
-		expect.If(expect.ReplicaResynced(replica, master, expect.FullResync), "full"))
-}

@@ -35,6 +35,11 @@ func OtherRunningNodes(r *kit.Run, except string) []string {
 	return ids
 }
 
+// AllReport expects a field of CLUSTER INFO to have this value on every node.
+func AllReport(field, want string) kit.Check {
+	return expect.EachNode(func(node string) kit.Check { return expect.ClusterInfo(node, field, want) })
+}
+
 // FormatByNode formats a number for each node as "node-1:1 node-2:2 …".
 func FormatByNode[N int | int64](byNode map[string]N) string {
 	return strings.TrimSuffix(strings.TrimPrefix(fmt.Sprint(byNode), "map["), "]")
@@ -112,8 +117,10 @@ func FillMasters(ctx context.Context, r *kit.Run) error {
 func FillKeyName(i int) string { return fmt.Sprint("item:", i) }
 
 // Pipeline sends n commands through a cluster client, in one pipeline.
-func Pipeline(ctx context.Context, r *kit.Run, n int, command func(p redis.Pipeliner, i int)) error {
-	c := r.Lab.ClusterClient()
+func Pipeline(ctx context.Context, r *kit.Run, n int, command func(p redis.Pipeliner, i int),
+	opts ...func(*redis.ClusterOptions),
+) error {
+	c := r.Lab.ClusterClient(opts...)
 	defer func() { _ = c.Close() }()
 	_, err := c.Pipelined(ctx, func(p redis.Pipeliner) error {
 		for i := range n {

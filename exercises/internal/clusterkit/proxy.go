@@ -25,3 +25,9 @@ func StartProxy(r *kit.Run) (addr string, err error) {
 	proxyPortVal.Set(r, port)
 	return addr, err
 }
+
+// StopProxy stops the proxy while all nodes keep running.
+func StopProxy(_ context.Context, r *kit.Run) error {
+	r.Lab.StopProxy()
+	return nil
+}

@@ -118,3 +118,12 @@ func PSyncAnswered(attempt string, full bool) kit.Check {
 func AnswerByPSyncReply(attempt, full, partial string) func(context.Context, *kit.Run) (string, error) {
 	return expect.Shown(expect.If(PSyncAnswered(attempt, true), full), expect.If(PSyncAnswered(attempt, false), partial))
 }
+
+// AnswerByResync returns a Step.Answer that says how a replica has caught up since expect.StoreSyncs: "partial" or
+// "full". If it has done neither, the further cases count.
+func AnswerByResync(replica, master string, more ...expect.Case) func(context.Context, *kit.Run) (string, error) {
+	return expect.Shown(slices.Concat([]expect.Case{
+		expect.If(expect.ReplicaResynced(replica, master, expect.PartialResync), "partial"),
+		expect.If(expect.ReplicaResynced(replica, master, expect.FullResync), "full"),
+	}, more)...)
+}
