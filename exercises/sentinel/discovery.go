@@ -104,12 +104,7 @@ const discoveryTimeout = 20 * time.Second
 // expectDiscoveredTwo expects a count of SENTINEL MASTER to be 2, and measures how long that took.
 func expectDiscoveredTwo(sentinel, name, what string) kit.Check {
 	c := expectMasterField(sentinel, name, "2").In(discoveryTimeout)
-	probe := c.Probe
-	c.Probe = func(ctx context.Context, r *kit.Run) (string, error) {
-		seen, err := probe(ctx, r)
-		if err != nil {
-			return seen, err
-		}
+	return andThen(c, func(_ context.Context, r *kit.Run, seen string) (string, error) {
 		after := kit.Key[string](what + sentinel)
 		if after.Or(r, "") == "" {
 			d := discoveryTime(r, sentinel, what)
@@ -117,8 +112,7 @@ func expectDiscoveredTwo(sentinel, name, what string) kit.Check {
 			r.Measure("time until "+sentinel+" knew it", sentinel+" 得知用时", d)
 		}
 		return r.Say("%s, after %s", "%s，用时 %s", seen, after.Or(r, "")), nil
-	}
-	return c
+	})
 }
 
 // expectReplicaDiscovered expects a sentinel to list a replica that no sentinel's file named at the start.

@@ -111,15 +111,9 @@ func expectNoFailover(long, short time.Duration, from expect.Match) kit.Check {
 
 // withWatchedEvents makes a check of expect.NoEvent name the events that did not come.
 func withWatchedEvents(events string, c kit.Check) kit.Check {
-	quiet := c.Probe
-	c.Probe = func(ctx context.Context, r *kit.Run) (string, error) {
-		seen, err := quiet(ctx, r)
-		if err != nil {
-			return seen, err
-		}
+	return andThen(c, func(_ context.Context, r *kit.Run, seen string) (string, error) {
 		return r.Say("watched for %s: %s", "观察 %s：%s", events, seen), nil
-	}
-	return c
+	})
 }
 
 // answerFailedOver returns "yes" if a master that was considered down in this step was replaced, and "no" otherwise.
@@ -142,14 +136,11 @@ func expectFailoverBlockedBy(sentinel, rule string) kit.Check {
 
 // expectReadyToFailOver expects that a sentinel could fail over at once: the only reason against it is that the master answers.
 func expectReadyToFailOver(sentinel string) kit.Check {
-	return expect.That(sentinel+" could fail over if it had to", sentinel+" 随时可以做故障转移",
-		func(ctx context.Context, r *kit.Run) (string, error) {
-			seen, err := probeBlockingRule(sentinel, lab.RuleNotDown, true)(ctx, r)
-			if err != nil {
-				return seen, err
-			}
-			return r.Say("its only obstacle is that the master is not down: %s", "唯一的阻碍是主节点没有下线：%s", seen), nil
-		}).In(downDetectionTimeout)
+	ready := expect.That(sentinel+" could fail over if it had to", sentinel+" 随时可以做故障转移",
+		probeBlockingRule(sentinel, lab.RuleNotDown, true))
+	return andThen(ready, func(_ context.Context, r *kit.Run, seen string) (string, error) {
+		return r.Say("its only obstacle is that the master is not down: %s", "唯一的阻碍是主节点没有下线：%s", seen), nil
+	}).In(downDetectionTimeout)
 }
 
 // probeBlockingRule returns a probe that looks for a rule that prevents a failover at a sentinel. With only, no other rule may prevent it.

@@ -56,14 +56,9 @@ func oneSentinelLesson() kit.Exercise {
 func expectRoleUnchanged(node, role, after string) kit.Check {
 	c := expect.NoEvent(node+" stays "+role+", long after "+after+" died", after+" 宕机很久之后，"+node+" 仍是 "+role,
 		4*time.Minute, 4*time.Second, expect.Kind(lab.EventKilled, after), matchEvent("", "+switch-master"))
-	quiet := withWatchedEvents("+switch-master", c).Probe
-	c.Probe = func(ctx context.Context, r *kit.Run) (string, error) {
-		seen, err := quiet(ctx, r)
-		if err != nil {
-			return seen, err
-		}
+	quiet := withWatchedEvents("+switch-master", c)
+	return andThen(quiet, func(ctx context.Context, r *kit.Run, seen string) (string, error) {
 		is, err := expect.Role(node, role).Probe(ctx, r)
 		return is + ", " + seen, err
-	}
-	return c
+	})
 }

@@ -49,6 +49,19 @@ func expectMasterField(sentinel, name, want string) kit.Check {
 		}).In(downDetectionTimeout)
 }
 
+// andThen extends a check. Once it holds, more gets what it saw, and has the last word.
+func andThen(c kit.Check, more func(ctx context.Context, r *kit.Run, seen string) (string, error)) kit.Check {
+	first := c.Probe
+	c.Probe = func(ctx context.Context, r *kit.Run) (string, error) {
+		seen, err := first(ctx, r)
+		if err != nil {
+			return seen, err
+		}
+		return more(ctx, r, seen)
+	}
+	return c
+}
+
 // expectMasterFlagged expects a sentinel to have set a flag on the watched master: s_down, o_down, failover_in_progress …
 func expectMasterFlagged(sentinel, flag string) kit.Check {
 	return expectMasterFlag(sentinel, lab.MyMaster, flag, "").Named(
