@@ -32,8 +32,7 @@ func needCreatable(ctx context.Context, r *kit.Run, l clusterkit.Layout) error {
 		rules = append(rules, clusterkit.HasReplica(master))
 	}
 	err := clusterkit.All(rules...)(ctx, r, l)
-	var unmet *kit.Unmet
-	if errors.As(err, &unmet) { // redis-cli may still be at work
+	if unmet, ok := errors.AsType[*kit.Unmet](err); ok { // redis-cli may still be at work
 		return unmet.Lasting(max(unmet.After, expect.GossipWithin))
 	}
 	return err

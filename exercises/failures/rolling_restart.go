@@ -90,10 +90,9 @@ func awaitReady(ctx context.Context, r *kit.Run) error { return r.Lab.WaitReady(
 func awaitWritesEverywhere(ctx context.Context, r *kit.Run) error {
 	before := r.Lab.Ledger().Report().Acknowledged
 	return r.Until(ctx, clusterkit.ElectionTimeout, r.Say("the program writes to the new master", "程序写入新的主节点"), func(context.Context) error {
-		if n := r.Lab.Ledger().Report().Acknowledged - before; n <= len(clusterkit.Masters()) {
-			return r.Errorf("%s so far", "目前写入 %s 次", kit.Count(n, "write", "writes"))
-		}
-		return nil
+		n := r.Lab.Ledger().Report().Acknowledged - before
+		return expect.ErrorIf(r, n <= len(clusterkit.Masters()),
+			"%s so far", "目前写入 %s 次", kit.Count(n, "write", "writes"))
 	})
 }
 

@@ -34,12 +34,10 @@ func (e *waitError) Unwrap() error { return e.err }
 // FailureText words an error of a Runner for a learner who has the step on the screen. Of a wait, it says what was
 // expected and what was seen.
 func FailureText(err error) Text {
-	var wait *waitError
-	if errors.As(err, &wait) {
+	if wait, ok := errors.AsType[*waitError](err); ok {
 		return say.Textf("expected: %s; got: %s", "期望：%s；实际：%s", wait.awaited, plainError(wait.err))
 	}
-	var step *stepError
-	if errors.As(err, &step) {
+	if step, ok := errors.AsType[*stepError](err); ok {
 		err = plainError(step.err)
 	}
 	return say.Textf("%s", "%s", err)

@@ -217,8 +217,7 @@ func runOnce(ctx context.Context, t *testing.T, r *Runner) (rep Report, typed ty
 func reportLessonResult(t *testing.T, ex Exercise, rep Report, typed typedLines, err error) Answers {
 	t.Helper()
 	answers := Answers{}
-	var skip *SkipError
-	if errors.As(err, &skip) {
+	if skip, ok := errors.AsType[*SkipError](err); ok {
 		t.Skip(skip.Error())
 	}
 	printLesson(t.Output(), ex, rep, typed, err != nil)

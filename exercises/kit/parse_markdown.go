@@ -53,8 +53,7 @@ func (e *LineError) Unwrap() error { return errors.New(e.En) }
 func LineErrors(err error) (all []*LineError) {
 	if joined, ok := err.(interface{ Unwrap() []error }); ok {
 		for _, err := range joined.Unwrap() {
-			var mistake *LineError
-			if errors.As(err, &mistake) {
+			if mistake, ok := errors.AsType[*LineError](err); ok {
 				all = append(all, mistake)
 			}
 		}

@@ -36,6 +36,8 @@ type fullSyncStageTimes struct {
 
 // syncCostLesson: bytes and time of a resynchronisation, with and without a file.
 func syncCostLesson() kit.Exercise {
+	storeCounters := expect.Sequence(
+		expect.StoreSyncs(node1), expect.StoreBaseline(bytesSentAtStartVal, replkit.ReadBytesSent))
 	return kit.Exercise{
 		ID: "operations/sync-cost", Chapter: chapterID, Items: []int{268, 269, 270, 274},
 		Since: version.Redis70,
@@ -49,7 +51,7 @@ func syncCostLesson() kit.Exercise {
 				Name: "full",
 				Answer: expect.Shown(expect.If(expect.Logged(node1, disklessSyncLogLine), "connection").And(expectDumpFile(false)),
 					expect.If(expect.Logged(node1, diskSyncLogLine), "file").And(expectDumpFile(true))),
-				Do:       expect.Sequence(expect.StoreSyncs(node1), storeBytesSent),
+				Do:       storeCounters,
 				Commands: []kit.Cmd{replkit.ReplicaOf(node2, node1)},
 				Checks: []kit.Check{
 					expect.ReplicaResynced(node2, node1, expect.FullResync).For(268),
@@ -62,7 +64,7 @@ func syncCostLesson() kit.Exercise {
 			},
 			{
 				Name:     "partial",
-				Do:       expect.Sequence(expect.StoreSyncs(node1), storeBytesSent),
+				Do:       storeCounters,
 				Commands: []kit.Cmd{kit.At(node1, "CLIENT KILL TYPE replica"), kit.At(node1, "SET page:1 new")},
 				Checks: []kit.Check{
 					expect.ReplicaResynced(node2, node1, expect.PartialResync).For(268),
@@ -107,10 +109,6 @@ func syncCostLesson() kit.Exercise {
 			},
 		},
 	}
-}
-
-func storeBytesSent(ctx context.Context, r *kit.Run) error {
-	return expect.StoreBaseline(bytesSentAtStartVal, replkit.ReadBytesSent)(ctx, r)
 }
 
 // expectBytesSent checks the number of bytes sent. A full copy sends the data set, and a partial one sends very little.

@@ -58,10 +58,8 @@ func expectFullSyncRequested() kit.Check {
 // expectPSyncWithRunID expects the latest PSYNC of this step to have had the run_id that StoreIDs stored.
 func expectPSyncWithRunID() kit.Check {
 	return replkit.PSyncMatches("this time it asked with the run_id", "这次它用 run_id 发起请求", func(r *kit.Run, id, _, _ string) error {
-		if run := replkit.StoredRunIDVal.Or(r, ""); id != run {
-			return r.Errorf("the run_id is %s", "run_id 是 %s", run)
-		}
-		return nil
+		run := replkit.StoredRunIDVal.Or(r, "")
+		return expect.ErrorIf(r, id != run, "the run_id is %s", "run_id 是 %s", run)
 	})
 }
 
