@@ -231,3 +231,23 @@ func TestAMissingReplyNeverClears(t *testing.T) {
 		}
 	}
 }
+
+// One file of a folder ends early, or is empty, as after a copy to a full disk.
+func TestOneCutReplyNeitherClearsNorAlarms(t *testing.T) {
+	for i, d := range sampleOfRecordings(t) {
+		names := slices.DeleteFunc(slices.Sorted(maps.Keys(d.replies)), func(n string) bool { return n == "prod/missing.txt" })
+		if len(names) < 2 {
+			continue
+		}
+		name, passes := names[i%len(names)], explain(t, d.replies).Verdict == verdict.Passed
+		text := d.replies[name]
+		for _, end := range []int{0, 40, 3000, len(text) * 2 / 3, len(text) - 40} {
+			input := merged(d.replies)
+			input[name] = text[:min(end, len(text)-10)]
+			r := explain(t, input)
+			if r.Verdict == verdict.Passed || passes && r.Verdict == verdict.Failed {
+				t.Errorf("%s, %s cut at %d: %v: %s", d.name, name, end, r.Verdict, r.Summary.Happened)
+			}
+		}
+	}
+}

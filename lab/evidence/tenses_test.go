@@ -37,6 +37,12 @@ func sampled(first, second string) string {
 	return collectedAt(20, "run_id:x\n"+first) + "\n" + strings.Replace(later, "> INFO", "> INFO ALL", 1) + "\n# end\n"
 }
 
+// In Valkey 9, INFO has the fields of CLUSTER INFO too.
+const (
+	sentField        = "cluster_stats_messages_sent:5\n"
+	clusterInfoTwice = sentField + "10.0.0.1:6379> CLUSTER INFO\n" + sentField
+)
+
 // streamed returns the offsets of a master and its replica.
 func streamed(master, replica int) string {
 	return fmt.Sprintf("master_repl_offset:%d\nslave0:ip=10.0.0.2,port=6379,state=online,offset=%d,lag=0", master, replica)
@@ -84,6 +90,8 @@ func TestTenses(t *testing.T) {
 		{"", sampled("errorstat_WRONGPASS:count=1", "errorstat_WRONGPASS:count=2"), "client-wrongpass now"},
 		{"", sampled("rejected_connections:9", "rejected_connections:9"), "max-clients past"},
 		{"", sampled("rejected_connections:9", "rejected_connections:10"), "max-clients now"},
+		{"", sampled("rejected_connections:9\n"+clusterInfoTwice, sentField+"rejected_connections:10"), "max-clients now"},
+		{"", sampled("rejected_connections:9\n"+clusterInfoTwice, sentField+"rejected_connections:9"), "max-clients past"},
 		{"", sampled("cmdstat_client|pause:calls=1", "cmdstat_client|pause:calls=1\nblocked_clients:1"), "paused now"},
 		{"", sampled("cmdstat_client|pause:calls=1", "cmdstat_client|pause:calls=1\nmaster_repl_offset:9"), ""},
 		{"", sampled("cmdstat_replconf:calls=0,rejected_calls=2", "cmdstat_replconf:calls=0,rejected_calls=4"), "replica-auth now"},

@@ -21,7 +21,8 @@ type physicalLine struct {
 	number       int
 	head         logHead
 	isLog, isCut bool
-	width        int // of its last piece, with the spaces at the end
+	lacksEnd     bool // the file ends without a line break after it
+	width        int  // of its last piece, with the spaces at the end
 	endsInSpace  bool
 }
 

@@ -287,6 +287,9 @@ func (f *fileReader) readInfoField(q rawLine) bool {
 	if name == "module" || strings.HasPrefix(name, "listener") {
 		once = ""
 	}
+	if f.isCollected && slices.Equal(f.command, []string{"cluster", "info"}) { // Valkey 9 has these fields in INFO too
+		once = "cluster info " + name
+	}
 	isOfSentinel := strings.HasPrefix(name, "sentinel_") ||
 		strings.HasPrefix(name, "master") && strings.HasPrefix(value, "name=")
 	if s := f.pasted; s != nil &&

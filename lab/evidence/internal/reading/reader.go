@@ -158,7 +158,9 @@ func (in *Reader) Add(name string, r io.Reader) error {
 	f := in.newFileReader(name)
 	f.text.isDropped = in.Checker == nil
 	err := f.read(r)
-	f.readLine(f.held)
+	if !f.holdsHalfLine() {
+		f.readLine(f.held)
+	}
 	f.endReply()
 	f.endCheckedNode()
 	if in.bytes > MaxBytes {
@@ -166,9 +168,7 @@ func (in *Reader) Add(name string, r io.Reader) error {
 	}
 	if err == io.EOF && f.isCutOff() {
 		err = io.ErrUnexpectedEOF
-		if f.pasted != nil {
-			f.pasted.IsCut, f.pasted.IsCollected = f.pasted.IsCollected, false
-		}
+		f.distrustLastReply()
 	}
 	if err != io.EOF {
 		f.file.Error = errorText(readError(name, err))
@@ -224,6 +224,7 @@ func (f *fileReader) read(r io.Reader) (err error) {
 		if len(line) > 0 && !isRest {
 			f.file.Lines++
 			f.pushLine(line, isCut)
+			f.held.lacksEnd = err == io.EOF
 		}
 		if isRest = isCut; err != nil && !isCut {
 			return err

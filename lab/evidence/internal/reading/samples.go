@@ -1,7 +1,9 @@
 package reading
 
 import (
+	"bytes"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -70,10 +72,40 @@ func (f *fileReader) readLogHeader(rest string) {
 	f.logAddr = addr
 }
 
+// collectedNamePattern matches the name that collect gives to a node's file.
+var collectedNamePattern = regexp.MustCompile(`_\d{1,5}(-\d+)?\.txt$`)
+
 // isCutOff reports whether the reader has stopped within a file from collect. In earlier releases, other commands
 // follow INFO ALL.
 func (f *fileReader) isCutOff() bool {
+	const headerLines = 3
+	last := string(f.held.text)
+	isInHeader := f.file.Lines <= headerLines && (f.isCollected || strings.HasPrefix(CollectedHeader, last))
+	if isInHeader && collectedNamePattern.MatchString(f.file.Name) { // as after a copy to a full disk
+		return true
+	}
 	return f.missingEnds > 0 || f.isCollected && f.pasted != nil && slices.Equal(f.command, []string{"info", "all"})
+}
+
+// holdsHalfLine reports whether a file from collect ends within a line, which may have lost the end of a number.
+func (f *fileReader) holdsHalfLine() bool {
+	return f.missingEnds > 0 && f.held.lacksEnd && !bytes.HasSuffix(f.held.text, []byte(CollectedEnd))
+}
+
+// distrustLastReply marks the source in which a file from collect ends. A part of a second sample is dropped, since
+// it would replace the whole first one.
+func (f *fileReader) distrustLastReply() {
+	last := f.pasted
+	if last == nil {
+		return
+	}
+	isFirstSample := func(s *rawSource) bool {
+		return s != last && s.IsCollected && s.File == last.File && s.Addr == last.Addr && s.Info["run_id"] != ""
+	}
+	if slices.ContainsFunc(f.in.sources, isFirstSample) {
+		f.in.sources = slices.DeleteFunc(f.in.sources, func(s *rawSource) bool { return s == last })
+	}
+	last.IsCut, last.IsCollected = last.IsCollected, false
 }
 
 // readCollectedComment reads a line of a file from collect that begins with #.

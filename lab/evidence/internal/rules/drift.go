@@ -44,7 +44,8 @@ var driftRules = []rule{{
 	kind: kinds.ReplicaDiffers, tense: Latent,
 	test: inHeir(func(s, master state.Reply) (match, bool) {
 		own, theirs := s.Node.FileDirectives(), master.Node.FileDirectives()
-		lacksModule := master.Info["module"] != "" && s.Info["os"] != "" && s.Info["module"] == "" &&
+		isWhole := s.Info["os"] != "" && s.Info["cluster_enabled"] != "" // modules stand between these two
+		lacksModule := master.Info["module"] != "" && isWhole && s.Info["module"] == "" &&
 			s.Node.Version == master.Node.Version
 		d, _ := s.Node.FileSetting("rename-command")
 		return saying(s.Node, master.Node).quoting(master.InfoQuotes["module"], d.Quote),

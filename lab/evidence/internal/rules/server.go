@@ -431,7 +431,8 @@ func isFull(s state.Reply) bool {
 	policy, used, limit := s.Info["maxmemory_policy"], countedMemory(s), s.Get("maxmemory")
 	hasNoVolatileKeys := (s.Node.Keys() > 0 || used > limit) && s.Subfield("db0", "expires") == 0
 	cannotEvict := policy == "noeviction" || strings.HasPrefix(policy, "volatile") && hasNoVolatileKeys
-	return limit > 0 && used > limit/100*97 && (cannotEvict || policy == "" || used > limit/100*110)
+	mayNotEvict := cannotEvict || policy == "" && !s.IsCut
+	return limit > 0 && used > limit/100*97 && (mayNotEvict || used > limit/100*110)
 }
 
 // whyNoEviction says why a full server makes no room.
