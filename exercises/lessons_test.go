@@ -1,6 +1,7 @@
 package exercises_test
 
 import (
+	"regexp"
 	"slices"
 	"testing"
 
@@ -86,6 +87,28 @@ func TestLessonsOnRealRedis(t *testing.T) {
 func TestPitfalls(t *testing.T) {
 	testset.All.Only(t)
 	kit.TestPitfalls(t, simulatedBackend, lessontest.Sample(exercises.All()))
+}
+
+// A step that asks for a cut must not pass if the link is only a little slower.
+func TestADelayIsNoCut(t *testing.T) {
+	testset.All.Only(t)
+	cutPattern := regexp.MustCompile(`^cut(?:-one-way)? (\S+) (\S+).*`)
+	lessons := exercises.All()
+	for i := range lessons {
+		lessons[i].Steps = slices.Clone(lessons[i].Steps)
+		for j := range lessons[i].Steps {
+			step := &lessons[i].Steps[j]
+			delayed := slices.Clone(step.Commands)
+			for k := range delayed {
+				delayed[k].Line = cutPattern.ReplaceAllString(delayed[k].Line, "delay $1 $2 1ms")
+			}
+			step.Pitfalls = nil
+			if step.Solve == nil && !slices.Equal(delayed, step.Commands) {
+				step.Pitfalls = []kit.Pitfall{{Name: "delay", Commands: delayed}}
+			}
+		}
+	}
+	kit.TestPitfalls(t, simulatedBackend, lessons)
 }
 
 // lessonsUnderTest lists everything to test: all lessons, the demonstration, and the example lessons without Go.

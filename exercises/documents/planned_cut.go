@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -101,18 +102,13 @@ func (c plannedCut) expectMade() kit.Check {
 	})
 }
 
-// expectMadeAndHealed expects the link between two single nodes to work again, after a fault during the step.
+// expectMadeAndHealed expects the link between two single nodes to work again, after a cut during the step.
 func (c plannedCut) expectMadeAndHealed() kit.Check {
 	const wasCutAtStart kit.Key[bool] = "cut-at-start"
 	a, b := c.side[0], c.otherSide[0]
-	cutsLink := func(e lab.Event) bool {
-		isEnd := func(node string) bool { return node == a || node == b }
-		isLink := isEnd(e.Fields["from"]) && isEnd(e.Fields["to"])
-		return e.Kind == lab.EventFault && (isLink || e.Fields["kind"] == "partition")
-	}
 	name := kit.Textf("the link from %s to %s was cut, and is healed", "%s 到 %s 的链路被切断过，现已恢复", a, b)
 	check := expect.That(name.En, name.Zh, func(_ context.Context, r *kit.Run) (string, error) {
-		cut, isFound := expect.FirstEvent(r, cutsLink)
+		cut, isFound := expect.FirstEvent(r, replkit.CutOf(a, b))
 		if !isFound && !wasCutAtStart.Or(r, false) {
 			return "", r.Errorf("it hasn't been cut in this step", "这一步里还没有切断过")
 		}

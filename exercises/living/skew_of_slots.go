@@ -1,6 +1,7 @@
 package living
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -58,7 +59,7 @@ func slotsPerMaster(ctx context.Context, r *kit.Run) (expect.Counts, error) {
 	for _, o := range v.SlotMap() {
 		count[o.Node] += o.Last - o.First + 1
 	}
-	return count, err
+	return count, cmp.Or(err, expect.ErrorIf(r, len(v.Nodes) == 0, "no node answers", "没有节点响应"))
 }
 
 // rebalanceThresholdPercent is how many percent above its share a master may be before redis-cli --cluster rebalance moves slots.

@@ -161,7 +161,7 @@ func expectResentAfterReconnect() kit.Check {
 		})
 }
 
-// expectLinkWasCut expects a fault on a link since the learner's turn began.
+// expectLinkWasCut expects a cut between node-1 and node-2 since the learner's turn began.
 func expectLinkWasCut() kit.Check {
-	return expect.Event("you have cut the link", "你切断了连接", func(e lab.Event) bool { return e.Kind == lab.EventFault })
+	return expect.Event("you have cut the link", "你切断了连接", replkit.CutOf(node1, node2))
 }

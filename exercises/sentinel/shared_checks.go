@@ -100,7 +100,7 @@ func mastersBySentinel(ctx context.Context, r *kit.Run) (map[string]string, erro
 		}
 		out[s.ID()] = id
 	}
-	return out, nil
+	return out, expect.ErrorIf(r, len(out) == 0, "no sentinel runs", "没有哨兵在运行")
 }
 
 // formatByNode formats a value per node: "sentinel-1: node-2, sentinel-2: node-1".

@@ -3,6 +3,7 @@ package clusterkit
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -96,6 +97,8 @@ func KnownToOthers(node string, known bool) kit.Check {
 		}
 		seen := strings.Join(who, ", ")
 		switch {
+		case !slices.ContainsFunc(v.Nodes, func(n lab.NodeView) bool { return n.ID != node }):
+			return "", r.Errorf("no other node runs", "没有其他节点在运行")
 		case known && len(who) < 6:
 			return seen, r.Errorf("only %s %s", "只有 %s 个节点认识 %s", kit.Count(len(who), "node knows", "nodes know"), node)
 		case !known && len(who) > 0:

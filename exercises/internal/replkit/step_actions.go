@@ -8,6 +8,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/netfault"
 )
 
 // WaitForSync returns a line for pitfalls: it gives a replica the time to copy its master.
@@ -69,3 +70,12 @@ func ReplicaOf(node, of string) kit.Cmd { return kit.At(node, "REPLICAOF {host:"
 
 // ProbeKey is the key that checks write to see whether a node accepts writes.
 const ProbeKey = "beat"
+
+// CutOf matches the event of a cut between two nodes, in either direction, or of a partition. A delay is no cut.
+func CutOf(a, b string) expect.Match {
+	return func(e lab.Event) bool {
+		link := lab.Fault{Kind: netfault.Kind(e.Fields["kind"]), From: e.Fields["from"], To: e.Fields["to"]}
+		isCut := link.Kind == netfault.Cut && link.Touches(a, b, lab.AnyClass)
+		return e.Kind == lab.EventFault && (isCut || link.Kind == "partition")
+	}
+}
