@@ -3,5 +3,4 @@
 //
 //	sum := headless.Run(ctx, headless.Options{Lessons: lessons, Mode: kit.Do, OpenBackend: open, Lang: kit.En})
 //	headless.PrintSummary(os.Stdout, sum, kit.En)
-//	os.Exit(sum.ExitCode())
 package headless

@@ -30,8 +30,8 @@ func TestInterruptedRunNeitherPassesNorFails(t *testing.T) {
 			o.WrapRun, o.ResultOut = nil, &out
 			sum := headless.Run(ctx, o)
 			headless.PrintSummary(&out, sum, kit.En)
-			if sum.ExitCode() != 1 || sum.Failed != 1 {
-				t.Errorf("exit status = %d, lessons_failed = %d, want 1 and 1", sum.ExitCode(), sum.Failed)
+			if sum.OK || sum.Failed != 1 {
+				t.Errorf("ok = %t, lessons_failed = %d, want false and 1", sum.OK, sum.Failed)
 			}
 			ending := regexp.MustCompile("\n  interrupted: " + want + "\n.*\nINTERRUPTED: .* 0 failed")
 			if !ending.MatchString(out.String()) {

@@ -137,14 +137,6 @@ type Score struct {
 	Percent float64 `json:"percent"`
 }
 
-// ExitCode returns 0 if no lesson failed, at least one passed and the run was not interrupted.
-func (s Summary) ExitCode() int {
-	if s.OK {
-		return 0
-	}
-	return 1
-}
-
 // Run runs the lessons one after the other.
 func Run(ctx context.Context, o Options) Summary {
 	began := time.Now()

@@ -64,7 +64,6 @@ var (
 	ApplyingFault            = text("Applying …", "正在执行 …")
 	AppliedPrefix            = text("Done:", "已执行：")
 	StoppingLab              = text("Stopping the lab …", "正在关闭实验环境 …")
-	Playground               = text("Playground", "试验场")
 	ProgramPaneTitle         = text("Program", "程序")
 	PlaygroundLeaveConfirm   = text("Leave? The playground stops, and its data is lost.", "确定离开？试验场会关闭，其中的数据不会保留。")
 	PlaygroundRestartConfirm = text("Start over from the beginning?", "恢复原样，从头开始？")

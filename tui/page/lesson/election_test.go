@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"redislab/exercises/kit"
+	"redislab/lab/clock"
 	"redislab/lab/inproc"
-	"redislab/tui/page/lesson/fake"
 	"redislab/tui/widget"
 )
 
@@ -94,11 +94,11 @@ func (d *driver) advanceTicks(n int) *driver {
 }
 
 // newElectionDriver returns a lesson in which a whole failover has just happened, faster than anybody could watch.
-func newElectionDriver(t *testing.T) (*driver, *fake.Clock) {
+func newElectionDriver(t *testing.T) (*driver, *clock.Controlled) {
 	d := newSentinelDriver(t, kit.En, 80, 24, killMasterInView(healthyView()), healthyEventLog).start()
 	d.s.LabView, d.s.InitialEvents = afterFailoverView(), parseEvents(afterFailoverEventLog)
 	d.run(d.m.RequestView())
-	return d, d.s.FakeClock
+	return d, d.s.LabClock
 }
 
 func TestTheLabWaitsForTheElection(t *testing.T) {

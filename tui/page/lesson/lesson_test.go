@@ -14,6 +14,7 @@ import (
 	"redislab/exercises/course"
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/clock"
 	"redislab/tui/golden"
 	"redislab/tui/page"
 	"redislab/tui/page/lesson"
@@ -136,7 +137,7 @@ func newDriverOf(t *testing.T, ex kit.Exercise, mode kit.Mode, lang kit.Lang, w,
 	c.Mode, c.Backend, c.SearchFaults = mode, "inproc", findNothing
 	c.WrapWaitingCmd = func(tea.Cmd) tea.Cmd { return nil }
 	s := fake.New(ex)
-	s.FakeClock = &fake.Clock{}
+	s.LabClock = clock.NewControlled()
 	s.ProseByLang = map[kit.Lang]string{kit.En: proseEn, kit.Zh: proseZh}
 	prepare(s)
 	d := &driver{t: t, common: c, s: s, rec: &recorder{}}

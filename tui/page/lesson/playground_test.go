@@ -28,7 +28,7 @@ func newPlayDriver(t *testing.T, lang kit.Lang, w, h int) *driver {
 			}
 			s.ProseByLang[l] = p.Steps["play"].Body
 		}
-		s.MeasuresByStep = map[string][]fake.Measure{"play": {
+		s.MeasuresByStep = map[string][]kit.Measure{"play": {
 			{Name: kit.T("Writes acknowledged", "已确认的写入"), Value: "1204"}, {Name: kit.T("No writes for", "写入已中断"), Value: "0.0 s"},
 		}}
 	})
@@ -49,7 +49,7 @@ func TestPlayScreens(t *testing.T) {
 func TestPlayShowsTheOutage(t *testing.T) {
 	d := newPlayDriver(t, kit.En, 80, 24).start()
 	d.s.LabView = killMasterInView(healthyView())
-	d.s.MeasuresByStep["play"][1] = fake.Measure{Name: kit.T("No writes for", "写入已中断"), Value: "3.1 s", Bad: true}
+	d.s.MeasuresByStep["play"][1] = kit.Measure{Name: kit.T("No writes for", "写入已中断"), Value: "3.1 s", Bad: true}
 	d.press("enter", "k", "1").wantText("✗ killed", "No writes for: 3.1 s")
 	if !slices.Contains(d.s.Calls(), "line kill node-1") {
 		t.Error("enter does not open the faults: ", d.s.Calls())
@@ -62,7 +62,7 @@ func TestFiguresHaveThePicturesTime(t *testing.T) {
 	d.s.LabView.Loads = []lab.LoadStatus{{
 		Kind: lab.LoadWrites, PerSecond: 20, Done: 571, Shards: []lab.ShardStatus{{Slots: "0-5460", Without: 5700 * time.Millisecond, Last: 5700 * time.Millisecond}},
 	}}
-	d.s.MeasuresByStep["play"] = append(d.s.MeasuresByStep["play"], fake.Measure{Name: kit.T("Slots 0-5460", "槽 0-5460"), Value: "no writes for 5.2 s", Bad: true})
+	d.s.MeasuresByStep["play"] = append(d.s.MeasuresByStep["play"], kit.Measure{Name: kit.T("Slots 0-5460", "槽 0-5460"), Value: "no writes for 5.2 s", Bad: true})
 	d.start().wantText("571", "no writes for 5.7 s", "Slots 0-5460: no writes for 5.7 s")
 	if strings.Contains(d.m.View(), "5.2 s") {
 		t.Error("there are two times for one outage")

@@ -31,7 +31,7 @@ func TestChecksWaitInTheBackground(t *testing.T) {
 		d := newDriver(t, kit.Do, kit.En, size[0], size[1]).start().press("2")
 		result := d.startSlowCheck()
 		d.wantText("… Waiting for: node-2 refuses the write with READONLY", "got: not yet")
-		d.s.FakeClock.Pause()
+		d.s.LabClock.Pause()
 		d.wantText("— clock paused (/t)")
 		d.press("/f", "k", "3")
 		if calls := d.s.Calls(); calls[len(calls)-1] != "line kill node-3" {

@@ -158,13 +158,15 @@ func TestResumeIsOfferedForPausedNodesOnly(t *testing.T) {
 func TestTimeMenu(t *testing.T) {
 	d := newDriver(t, kit.Watch, kit.En, 80, 24).start().press("1")
 	d.press("/t", "p").wantText("clock paused")
-	d.press("/t", "3", "/t", "p", "/t", "d").wantText("time ×20")
-	if d.s.FakeClock.TotalStepped() != 10*time.Second || d.s.FakeClock.Paused() || d.s.FakeClock.Speed() != 20 {
-		t.Errorf("clock: passed %v, paused %v, speed %v; want 10s, false, 20",
-			d.s.FakeClock.TotalStepped(), d.s.FakeClock.Paused(), d.s.FakeClock.Speed())
+	c, before := d.s.LabClock, d.s.LabClock.Now()
+	d.press("/t", "3")
+	passed := c.Now().Sub(before)
+	d.press("/t", "p", "/t", "d").wantText("time ×20")
+	if passed != 10*time.Second || c.Paused() || c.Speed() != 20 {
+		t.Errorf("clock: passed %v, paused %v, speed %v; want 10s, false, 20", passed, c.Paused(), c.Speed())
 	}
 	d = newDriver(t, kit.Watch, kit.En, 80, 24)
-	d.s.FakeClock = nil
+	d.s.LabClock = nil
 	d.start().press("/t").wantText("time cannot be paused or stepped")
 }
 

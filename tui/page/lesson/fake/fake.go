@@ -22,6 +22,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/clock"
 	"redislab/node/resp"
 	"redislab/tui/internal/savedtest"
 	"redislab/tui/page/lesson"
@@ -38,17 +39,17 @@ type Session struct {
 	ProseByLang      map[kit.Lang]string
 	Placeholders     *strings.Replacer // fills in placeholders; nil leaves them as they are
 	Caps             lab.Capabilities
-	FakeClock        *Clock // nil if the clock cannot be controlled
+	LabClock         *clock.Controlled // nil if the clock cannot be controlled
 	StepTrouble      kit.Trouble
-	BusyPorts        []int                // ports that other programs use
-	BlockRunDo       chan struct{}        // if not nil, RunDo waits for it or for the end of its context
-	SlowCheck        chan struct{}        // if not nil, Check reports that the first check does not hold, sends a value, and goes on when it receives one
-	Reply            func(string) string  // a node's reply to what a client sends; nil means +OK
-	LabLineReply     string               // the reply to each line that the lab types; "" means OK
-	InitialEvents    []lab.Event          // events that exist from the start
-	MeasuresByStep   map[string][]Measure // by step
-	RecordedScenario lab.Scenario         // everything that was done
-	Overload         lab.Overload         // what the results of checks report
+	BusyPorts        []int                    // ports that other programs use
+	BlockRunDo       chan struct{}            // if not nil, RunDo waits for it or for the end of its context
+	SlowCheck        chan struct{}            // if not nil, Check reports that the first check does not hold, sends a value, and goes on when it receives one
+	Reply            func(string) string      // a node's reply to what a client sends; nil means +OK
+	LabLineReply     string                   // the reply to each line that the lab types; "" means OK
+	InitialEvents    []lab.Event              // events that exist from the start
+	MeasuresByStep   map[string][]kit.Measure // by step
+	RecordedScenario lab.Scenario             // everything that was done
+	Overload         lab.Overload             // what the results of checks report
 
 	mu             sync.Mutex
 	stepIndex      int
@@ -58,9 +59,6 @@ type Session struct {
 	subs           []chan lab.Event
 	closeCount     int
 }
-
-// Measure is a measurement that a step shows.
-type Measure = kit.Measure
 
 // New returns a session whose checks all hold.
 func New(ex kit.Exercise) *Session {
@@ -350,56 +348,8 @@ func (s *Session) Capabilities() lab.Capabilities { return s.Caps }
 
 // Clock implements lesson.Lab.
 func (s *Session) Clock() (lab.ControlClock, bool) {
-	if s.FakeClock == nil {
+	if s.LabClock == nil {
 		return nil, false
 	}
-	return s.FakeClock, true
-}
-
-// Clock is a clock that only records how it was used.
-type Clock struct {
-	lab.ControlClock
-	mu      sync.Mutex
-	paused  bool
-	speed   float64
-	stepped time.Duration
-}
-
-// Pause implements lab.ControlClock.
-func (c *Clock) Pause() { c.withLock(func() { c.paused = true }) }
-
-// Resume implements lab.ControlClock.
-func (c *Clock) Resume() { c.withLock(func() { c.paused = false }) }
-
-// Step implements lab.ControlClock.
-func (c *Clock) Step(d time.Duration) { c.withLock(func() { c.stepped += d }) }
-
-// SetSpeed implements lab.ControlClock.
-func (c *Clock) SetSpeed(x float64) { c.withLock(func() { c.speed = x }) }
-
-func (c *Clock) withLock(f func()) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	f()
-}
-
-// Paused implements lab.ControlClock.
-func (c *Clock) Paused() bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.paused
-}
-
-// Speed implements lab.ControlClock.
-func (c *Clock) Speed() float64 {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return cmp.Or(c.speed, 1)
-}
-
-// TotalStepped returns by how much the clock was stepped.
-func (c *Clock) TotalStepped() time.Duration {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.stepped
+	return s.LabClock, true
 }
