@@ -185,6 +185,7 @@ func readProgress(path string) (progressFile, error) {
 	if doc.Lessons == nil {
 		doc.Lessons = map[string]*LessonProgress{}
 	}
+	maps.DeleteFunc(doc.Lessons, func(_ string, l *LessonProgress) bool { return l == nil }) // from null
 	doc.creditMergedLessons()
 	return doc, nil
 }

@@ -104,6 +104,23 @@ func TestDamagedFileIsMovedAside(t *testing.T) {
 	}
 }
 
+func TestNullInTheProgressFileLosesNothingElse(t *testing.T) {
+	dir := t.TempDir()
+	const text = `{"version":1,"lessons":{"a/b":null,"a/c":{"steps":{"do":["one"]}},"a/d":{"steps":null}}}`
+	if err := os.WriteFile(filepath.Join(dir, progressFileName), []byte(text), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	s := openStore(t, dir)
+	if err := errors.Join(s.Pass("a/b", "do", "one"), s.Pass("a/d", "do", "one")); err != nil {
+		t.Fatal(err)
+	}
+	for _, lesson := range []string{"a/b", "a/c", "a/d"} {
+		if !s.Passed(lesson, "do", "one") {
+			t.Errorf("the step of %s isn't passed", lesson)
+		}
+	}
+}
+
 func TestUnusableFolders(t *testing.T) {
 	dir := t.TempDir()
 	file := filepath.Join(dir, "file")
