@@ -194,13 +194,7 @@ func (c *classroom) reportCommandLine() string {
 	for _, dir := range c.lessonDirs {
 		words = append(words, "--lessons", dir)
 	}
-	words = append(words, c.stateDir)
-	for i, w := range words {
-		if strings.ContainsAny(w, " '()&") {
-			words[i] = `"` + w + `"`
-		}
-	}
-	return strings.Join(words, " ")
+	return say.ShellWords(words...) + " " + say.ShellPath(c.stateDir)
 }
 
 // openStudentProgram creates a student's terminal program.

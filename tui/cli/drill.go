@@ -84,7 +84,8 @@ func (f *drillFlags) prepare(cmd *cobra.Command, args []string, lang say.Lang) (
 		return 0, errors.New("a drill runs on --backend inproc, or on --backend redis without --speed")
 	}
 	chosen, err := findBackend(f.settings, true)
-	if err = cmp.Or(err, f.search.takeArgs(cmd, args, false), control.Program{Args: f.search.program}.Find()); err != nil {
+	err = cmp.Or(err, f.search.takeArgs(cmd, f.settings, args, false), control.Program{Args: f.search.program}.Find())
+	if err != nil {
 		return 0, err
 	}
 	f.search.topology = withDrillTimeouts(f.search.topology)

@@ -104,7 +104,7 @@ func (s *exploreFlags) runCommand(cmd *cobra.Command, root *settings, args []str
 	if err != nil {
 		return err
 	}
-	if err := s.takeArgs(cmd, args, s.isWorker); err != nil {
+	if err := s.takeArgs(cmd, *root, args, s.isWorker); err != nil {
 		return asUsageError(err)
 	}
 	settings, err := s.settings()
@@ -147,7 +147,7 @@ func (s *exploreFlags) runCommand(cmd *cobra.Command, root *settings, args []str
 }
 
 // takeArgs reads the topology and the user's program from the arguments.
-func (s *searchFlags) takeArgs(cmd *cobra.Command, args []string, worker bool) (err error) {
+func (s *searchFlags) takeArgs(cmd *cobra.Command, root settings, args []string, worker bool) (err error) {
 	if cmd.ArgsLenAtDash() == 0 && len(args) > 0 && !namesTopology(args[0]) {
 		args, s.program, err = nil, args, control.Program{Args: args}.Find()
 	} else {
@@ -156,7 +156,8 @@ func (s *searchFlags) takeArgs(cmd *cobra.Command, args []string, worker bool) (
 	if err != nil {
 		return err
 	}
-	if s.topology, err = topologyText(args); len(args) < 2 && !worker && (len(args) == 0 || s.topology == args[0]) {
+	s.topology, err = root.topologyText(args)
+	if len(args) < 2 && !worker && (len(args) == 0 || s.topology == args[0]) {
 		s.topology = play.WithShortTimeout(cmp.Or(s.topology, "sentinel"))
 	}
 	if s.program != nil && s.acceptsLoss {

@@ -161,13 +161,13 @@ func (s *settings) playgroundOf(words []string) (play.Script, error) {
 	if err != nil {
 		return play.Script{}, err
 	}
-	t, err := parseTopologyArgs(all, words)
+	t, err := s.parseTopologyArgs(all, words)
 	return play.Script{Topology: t}, err
 }
 
 // parseTopologyArgs returns the topology that arguments describe: see topologyText. A lesson's ID stands for its topology.
-func parseTopologyArgs(all []kit.Chapter, args []string) (lab.Topology, error) {
-	text, err := topologyText(args)
+func (s settings) parseTopologyArgs(all []kit.Chapter, args []string) (lab.Topology, error) {
+	text, err := s.topologyText(args)
 	if err != nil {
 		if t, notLesson := headless.ParseTopology(all, strings.Join(args, " ")); notLesson == nil { // a folder may have a lesson's name
 			return t, nil
@@ -178,7 +178,7 @@ func parseTopologyArgs(all []kit.Chapter, args []string) (lab.Topology, error) {
 }
 
 // topologyText returns the text of the topology that arguments describe: a name, a file or a deployment's folder, and then settings.
-func topologyText(args []string) (string, error) {
+func (s settings) topologyText(args []string) (string, error) {
 	if len(args) == 0 || namesTopology(args[0]) {
 		return strings.Join(args, " "), nil
 	}
@@ -191,7 +191,8 @@ func topologyText(args []string) (string, error) {
 			return strings.Join(args, " "), fmt.Errorf("%s: %w", args[0], err)
 		}
 		if !t.IsWhole() {
-			fmt.Fprintln(os.Stderr, say.Sprintf(i18n.FromEnv(os.Getenv), "redislab: warning: this lab may lack flaws of %s: see redislab whatif",
+			lang, _ := s.language() // the command reports a wrong --lang
+			fmt.Fprintln(os.Stderr, say.Sprintf(lang, "redislab: warning: this lab may lack flaws of %s: see redislab whatif",
 				"redislab：警告：这个实验环境可能没有带上 %s 的缺陷，请查看 redislab whatif", args[0]))
 		}
 		return withSettings(t.String(), args[1:]), nil

@@ -144,7 +144,7 @@ func TestReleasedTopologiesOpen(t *testing.T) {
 		"whatif/twin.txt":       twinNodes,
 		"whatif/proposal-1.txt": "node-1@east/a>",
 	} {
-		topology, err := parseTopologyArgs(nil, []string{"testdata/released/" + name})
+		topology, err := settings{}.parseTopologyArgs(nil, []string{"testdata/released/" + name})
 		check(name, topology, err, want)
 	}
 	zones, err := os.ReadFile("testdata/released/zones.txt")

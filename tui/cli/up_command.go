@@ -52,7 +52,7 @@ func upCommand(root *settings) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			t, err := parseTopologyArgs(all, args)
+			t, err := root.parseTopologyArgs(all, args)
 			if err != nil {
 				return asUsageError(err)
 			}

@@ -1,10 +1,12 @@
 package cli
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"redislab/node/testset"
 )
@@ -20,7 +22,8 @@ func TestWhatIfCommand(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "conf", "sentinel.conf"), []byte(conf), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.CopyFS(dir, os.DirFS("../../lab/twin/example")); err != nil {
+	renamed := fstest.MapFS{"renamed/redis.conf": {Data: []byte("port 6379\nrename-command CONFIG \"\"\n")}}
+	if err := errors.Join(os.CopyFS(dir, renamed), os.CopyFS(dir, os.DirFS("../../lab/twin/example"))); err != nil {
 		t.Fatal(err)
 	}
 	for _, c := range []struct {
@@ -42,6 +45,7 @@ func TestWhatIfCommand(t *testing.T) {
 		{"play compose.yaml", "this is not a terminal", exitFailed},
 		{"explore conf --schedules 1 --accept-loss --seed 1", "recovered", exitOK},
 		{"play conf", "this is not a terminal", exitFailed},
+		{"play renamed --lang zh", "redislab：警告", exitFailed},
 	} {
 		cmd := programCmd(t, strings.Fields(c.args)...)
 		cmd.Dir = dir
