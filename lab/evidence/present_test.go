@@ -235,7 +235,8 @@ func TestAMissingReplyNeverClears(t *testing.T) {
 // One file of a folder ends early, or is empty, as after a copy to a full disk.
 func TestOneCutReplyNeitherClearsNorAlarms(t *testing.T) {
 	for i, d := range sampleOfRecordings(t) {
-		names := slices.DeleteFunc(slices.Sorted(maps.Keys(d.replies)), func(n string) bool { return n == "prod/missing.txt" })
+		isNoReply := func(name string) bool { return name == "prod/missing.txt" }
+		names := slices.DeleteFunc(slices.Sorted(maps.Keys(d.replies)), isNoReply)
 		if len(names) < 2 {
 			continue
 		}

@@ -149,7 +149,8 @@ func (m *Model) adviceFor(msg DoneMsg) string {
 		return ""
 	}
 	if spec, args := lab.LookupCommand(msg.Line()); spec.Name != "" && !slices.Contains(m.knownCommands, spec.Name) {
-		return i18n.ConsoleLabCommandHint.In(m.lang) + "@" + m.targets[m.labIndex()].ID + " " + m.workingLabLine(spec, args, msg.Target)
+		forLab := "@" + m.targets[m.labIndex()].ID + " " + m.workingLabLine(spec, args, msg.Target)
+		return i18n.ConsoleLabCommandHint.In(m.lang) + forLab
 	}
 	if len(msg.args) < 2 || !isDirective(msg.args[0]) || slices.Contains(m.knownCommands, strings.ToLower(msg.args[0])) {
 		return ""

@@ -22,7 +22,8 @@ func newDemoDriver(t *testing.T, lang kit.Lang, w, h int) *driver {
 		s.LabView = healthyView()
 		s.Placeholders = strings.NewReplacer("{val:outage}", "3.8 s", "{val:cut-off}", "node-2", "{val:others}", "node-3,sentinel-1,sentinel-2,sentinel-3", "{val:lost}", "86")
 		s.Answers = map[string]*kit.Outcome{"dies": {Guess: 1, Correct: 1, Right: true}, "split": {Guess: 0, Correct: 1}}
-		s.MeasuresByStep = map[string][]kit.Measure{"dies": {{Name: kit.T("No writes for", "写入已中断"), Value: "30.9 s", Bad: true}}}
+		outage := kit.Measure{Name: kit.T("No writes for", "写入已中断"), Value: "30.9 s", Bad: true}
+		s.MeasuresByStep = map[string][]kit.Measure{"dies": {outage}}
 	}).withProse("dies")
 }
 

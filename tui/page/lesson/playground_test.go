@@ -62,7 +62,8 @@ func TestFiguresHaveThePicturesTime(t *testing.T) {
 	d.s.LabView.Loads = []lab.LoadStatus{{
 		Kind: lab.LoadWrites, PerSecond: 20, Done: 571, Shards: []lab.ShardStatus{{Slots: "0-5460", Without: 5700 * time.Millisecond, Last: 5700 * time.Millisecond}},
 	}}
-	d.s.MeasuresByStep["play"] = append(d.s.MeasuresByStep["play"], kit.Measure{Name: kit.T("Slots 0-5460", "槽 0-5460"), Value: "no writes for 5.2 s", Bad: true})
+	outage := kit.Measure{Name: kit.T("Slots 0-5460", "槽 0-5460"), Value: "no writes for 5.2 s", Bad: true}
+	d.s.MeasuresByStep["play"] = append(d.s.MeasuresByStep["play"], outage)
 	d.start().wantText("571", "no writes for 5.7 s", "Slots 0-5460: no writes for 5.7 s")
 	if strings.Contains(d.m.View(), "5.2 s") {
 		t.Error("there are two times for one outage")

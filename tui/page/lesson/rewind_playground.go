@@ -16,7 +16,7 @@ import (
 const maxRewindChoices = 6
 
 // openRewindMenu asks how far a playground should go back: to its start, or to the moment before an action. A new lab
-// then begins in the state of that moment. If the backend can't keep states, it repeats everything that was done before.
+// then begins in the state of that moment. If the backend can't keep states, it repeats the earlier actions.
 func (m *Model) openRewindMenu() tea.Cmd {
 	lang, ex := m.common.Lang, m.step.Lesson()
 	restart := func(from kit.Exercise) tea.Cmd { return m.Close(restartMsg{wholeLesson: true, ex: &from}) }

@@ -43,7 +43,7 @@ type Session struct {
 	StepTrouble      kit.Trouble
 	BusyPorts        []int                    // ports that other programs use
 	BlockRunDo       chan struct{}            // if not nil, RunDo waits for it or for the end of its context
-	SlowCheck        chan struct{}            // if not nil, Check reports that the first check does not hold, sends a value, and goes on when it receives one
+	SlowCheck        chan struct{}            // if not nil, Check reports a wait, sends a value, and waits for one back
 	Reply            func(string) string      // a node's reply to what a client sends; nil means +OK
 	LabLineReply     string                   // the reply to each line that the lab types; "" means OK
 	InitialEvents    []lab.Event              // events that exist from the start
