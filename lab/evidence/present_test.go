@@ -252,3 +252,10 @@ func TestOneCutReplyNeitherClearsNorAlarms(t *testing.T) {
 		}
 	}
 }
+
+func TestAShortPasteIsNotACutReply(t *testing.T) {
+	r := explain(t, files{"info_6379.txt": "role:slave\nmaster_link_status:down\n\n"})
+	if got := tenses(r); got != "link-down now" {
+		t.Errorf("findings = %q, want only the link", got)
+	}
+}

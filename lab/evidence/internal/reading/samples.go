@@ -79,8 +79,8 @@ var collectedNamePattern = regexp.MustCompile(`_\d{1,5}(-\d+)?\.txt$`)
 // follow INFO ALL.
 func (f *fileReader) isCutOff() bool {
 	const headerLines = 3
-	last := string(f.held.text)
-	isInHeader := f.file.Lines <= headerLines && (f.isCollected || strings.HasPrefix(CollectedHeader, last))
+	isInFirstLine := f.file.Lines <= 1 && strings.HasPrefix(CollectedHeader, string(f.held.text))
+	isInHeader := isInFirstLine || f.isCollected && f.file.Lines <= headerLines
 	if isInHeader && collectedNamePattern.MatchString(f.file.Name) { // as after a copy to a full disk
 		return true
 	}
