@@ -1,6 +1,7 @@
 package replkit_test
 
 import (
+	"slices"
 	"testing"
 
 	"redislab/exercises/internal/lessontest"
@@ -86,4 +87,21 @@ func TestDetachedReplicaAcceptsWrites(t *testing.T) {
 		b.Do(replkit.Detach("node-2"))
 		b.Holds(replkit.AcceptsWrites("node-2"), "OK")
 	})
+}
+
+func TestOnlyACutOfTheReplicationLinkCounts(t *testing.T) {
+	three := kit.Exercise{Topology: func() lab.Topology { return lab.OneToMany(2) }}
+	for line, want := range map[string]bool{
+		"cut node-2 node-1": true, "cut-one-way node-2 node-1": true, "isolate node-2": true,
+		"partition node-1,node-3 node-2": true, "partition node-1,node-2 node-3": false,
+		"cut node-1 node-2 replication": true, "cut node-1 node-2 sentinel": false,
+		"cut client node-1": false, "delay node-1 node-2 1ms": false,
+	} {
+		lessontest.OnBench(t, three, func(t *testing.T, b lessontest.Bench) {
+			b.At(kit.LabNode, line)
+			if got := slices.ContainsFunc(b.Events(), replkit.CutOf("node-1", "node-2")); got != want {
+				t.Errorf("%s counts as a cut: %t, want %t", line, got, want)
+			}
+		})
+	}
 }

@@ -71,11 +71,13 @@ func ReplicaOf(node, of string) kit.Cmd { return kit.At(node, "REPLICAOF {host:"
 // ProbeKey is the key that checks write to see whether a node accepts writes.
 const ProbeKey = "beat"
 
-// CutOf matches the event of a cut between two nodes, in either direction, or of a partition. A delay is no cut.
+// CutOf matches the event of a cut that blocks replication between two nodes, in either direction.
 func CutOf(a, b string) expect.Match {
 	return func(e lab.Event) bool {
-		link := lab.Fault{Kind: netfault.Kind(e.Fields["kind"]), From: e.Fields["from"], To: e.Fields["to"]}
-		isCut := link.Kind == netfault.Cut && link.Touches(a, b, lab.AnyClass)
-		return e.Kind == lab.EventFault && (isCut || link.Kind == "partition")
+		f, err := netfault.ParseRule(e.Text)
+		if e.Kind != lab.EventFault || err != nil || f.Kind != netfault.Cut {
+			return false
+		}
+		return f.Touches(a, b, lab.ReplicationLink) || f.Touches(b, a, lab.ReplicationLink)
 	}
 }
