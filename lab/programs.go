@@ -57,18 +57,18 @@ func ProgramWords(line string) []string {
 	return append([]string{calls[0].Program}, calls[0].Args...)
 }
 
-// CutGrep splits a command for Redis at its first unquoted "| grep". filter returns the lines of a reply that the
-// greps select. It is nil if the line has none.
+// CutGrep splits a command for Redis at its first unquoted "| grep", "| head" or "| tail". filter returns the
+// lines of a reply that these select. It is nil if the line has none.
 func CutGrep(line string) (command string, filter func(reply string) string, err error) {
-	command, greps, err := cmdline.CutGreps(line)
-	if err != nil || greps == nil {
+	command, stages, err := cmdline.CutStages(line)
+	if err != nil || stages == nil {
 		return command, nil, err
 	}
 	return command, func(reply string) string {
 		var selected strings.Builder
-		f := cmdline.Filter{Greps: greps, Out: &selected}
-		_, _ = io.WriteString(&f, reply) // a Filter never fails
-		f.Flush()
+		f := cmdline.NewFilter(stages, &selected)
+		_, _ = io.WriteString(f, reply) // a Filter never fails
+		f.End()
 		return strings.TrimSuffix(selected.String(), "\n")
 	}, nil
 }

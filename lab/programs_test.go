@@ -53,6 +53,7 @@ func startAndRepair(t *testing.T, l *lab.Lab) {
 		"# redis-cli -p node-2 info | grep -i ROLE:  #角色", "role:slave",
 		"redis-cli -p node-2 config get dir", "node-2",
 		"redis-cli ping | grep -v PONG", "status 1",
+		"redis-cli -r -1 -i 0.01 ping | head -1", "PONG",
 		`for i in {1..2};do redis-cli set k$i "a | ${i}";done`, "OK\nOK",
 		"redis-cli get k2", `"a | 2"`,
 		"redis-check-rdb dump.rdb", "Checking RDB file node-1/dump.rdb",

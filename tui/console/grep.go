@@ -9,12 +9,13 @@ import (
 	"redislab/node/resp"
 )
 
-// replyFilter returns the lines of a reply that a "| grep" selects. It is nil for a command without one.
+// replyFilter returns the lines of a reply that a "| grep", "| head" or "| tail" selects.
+// It is nil for a command without one.
 type replyFilter func(reply string) string
 
 var errInvalidArguments = errors.New("Invalid argument(s)") //nolint:staticcheck // redis-cli's own words
 
-// parse reads a line for a node: a command, and any "| grep" after it.
+// parse reads a line for a node: a command, and any filters after it.
 func (c *command) parse(line string) error {
 	line, filter, err := lab.CutGrep(line)
 	if err != nil {

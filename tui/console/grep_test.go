@@ -16,11 +16,13 @@ func TestGrepFiltersAReply(t *testing.T) {
 		"INFO | grep role":                "role:master",
 		"INFO|grep -i more":               "More:1",
 		"INFO | grep -v role | grep -v 1": "uptime:5",
+		"INFO | grep -A 1 up | tail -1":   "More:1",
+		"INFO | head -n 1":                "role:master",
 		"INFO | grep nothing":             "",
 		"GET k | grep v":                  "(error) MOVED 1 elsewhere",
 		`SET k "| grep"`:                  "OK",
 		"SET k |":                         "BAR",
-		"INFO | grep":                     "(error) grep takes -i, -v, -E and one valid pattern here",
+		"INFO | grep":                     "(error) grep takes -i, -v, -E, -A N, -B N, -C N and one valid pattern here",
 	} {
 		m := submitLine(t, testModel(node), line)
 		_, reply, _ := strings.Cut(screen(m), line)

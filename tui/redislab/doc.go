@@ -50,7 +50,8 @@
 //
 //	$ ./redis-cli ping  # comment           a prompt sign, a folder before the program, and a comment
 //	COMMAND &                               a final ampersand
-//	COMMAND | grep [-ivE] PATTERN           a filter
+//	COMMAND | grep [-ivE] PATTERN           a filter; -A N, -B N and -C N add the lines after, before or around a match
+//	COMMAND | head [-n N]                   the first lines; tail gives the last ones
 //	echo yes | COMMAND                      answers to a program's questions; printf works too
 //	echo LINE > node-1/redis.conf           replaces a configuration; >> adds to it
 //	700{1..6}                               a range

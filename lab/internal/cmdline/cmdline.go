@@ -18,7 +18,7 @@ type Call struct {
 	Program  string // without its directory
 	Args     []string
 	Input    string // from an echo or printf before it
-	Filters  []Grep
+	Filters  []Stage
 	Redirect string // ">", ">>" or ""
 	File     string // after Redirect
 }
@@ -113,8 +113,10 @@ func errNotAShell(what string) error {
 	if advice := adviceFor(path.Base(what)); !advice.Incomplete() {
 		return say.Errorf("this is not a shell, so %q doesn't work here. %s", "这里不是 shell，不支持 %q。%s", what, advice)
 	}
-	return say.Errorf("this is not a shell, so %q doesn't work here. Type one of %s; you can add | grep WORD. To edit a configuration, open its node",
-		"这里不是 shell，不支持 %q。可以输入 %s，后面可加 | grep WORD。要编辑配置，请打开对应的节点", what, strings.Join(Programs(), ", "))
+	return say.Errorf("this is not a shell, so %q doesn't work here. Type one of %s; "+
+		"you can add | grep WORD, | head or | tail. To edit a configuration, open its node",
+		"这里不是 shell，不支持 %q。可以输入 %s，后面可加 | grep WORD、| head 或 | tail。要编辑配置，请打开对应的节点",
+		what, strings.Join(Programs(), ", "))
 }
 
 // adviceFor returns what replaces a program that tutorials use, or an empty text.
@@ -173,11 +175,11 @@ func parseCall(line string) (c Call, err error) {
 			"程序的参数不能包含 NUL 字节：请在提示符下发送这条命令")
 	}
 	for _, words := range stages[1:] {
-		g, err := parseGrep(words)
+		stage, err := parseStage(words)
 		if err != nil {
 			return c, err
 		}
-		c.Filters = append(c.Filters, g)
+		c.Filters = append(c.Filters, stage)
 	}
 	return c, nil
 }

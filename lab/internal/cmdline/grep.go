@@ -1,30 +1,82 @@
 package cmdline
 
 import (
-	"bytes"
-	"io"
 	"regexp"
-	"slices"
 	"strings"
 
 	"redislab/lab/say"
 )
 
-// Grep is a grep in a pipeline.
-type Grep struct {
-	pattern *regexp.Regexp
-	invert  bool
+// grep is a grep in a pipeline.
+type grep struct {
+	pattern       *regexp.Regexp
+	invert        bool
+	before, after int
+	hasContext    bool // groups of lines get a separator, even with -A 0
 }
 
-func parseGrep(words []string) (Grep, error) {
-	if words[0] != "grep" {
-		return Grep{}, errNotAShell("| " + words[0])
+// grepOptionPattern matches a word of options: the flags, and then at most one option with a count.
+var grepOptionPattern = regexp.MustCompile(`^-([ivE]*)(?:([ABC])(\d*))?$`)
+
+func errGrepUsage() error {
+	return say.Errorf("grep takes -i, -v, -E, -A N, -B N, -C N and one valid pattern here",
+		"这里的 grep 只接受 -i、-v、-E、-A N、-B N、-C N 和一个有效的模式")
+}
+
+// parseGrep reads grep's arguments. As in GNU grep, options may follow the pattern.
+func parseGrep(args []string) (Stage, error) {
+	var flags string
+	var patterns []string
+	counts := map[string]int{}
+	for i := 0; i < len(args); i++ {
+		if args[i] == "--" {
+			patterns = append(patterns, args[i+1:]...)
+			break
+		}
+		if args[i] == "-" || !strings.HasPrefix(args[i], "-") {
+			patterns = append(patterns, args[i])
+			continue
+		}
+		found := grepOptionPattern.FindStringSubmatch(args[i])
+		if found == nil {
+			return nil, errGrepUsage()
+		}
+		flags += found[1]
+		option, digits := found[2], found[3]
+		if option == "" {
+			continue
+		}
+		if digits == "" && i+1 < len(args) {
+			i++
+			digits = args[i]
+		}
+		count, ok := parseCount(digits)
+		if !ok {
+			return nil, errGrepUsage()
+		}
+		counts[option] = count
 	}
-	flags, args := "", words[1:]
-	for ; len(args) > 0 && strings.HasPrefix(args[0], "-"); args = args[1:] {
-		flags += args[0][1:]
+	if len(patterns) != 1 {
+		return nil, errGrepUsage()
 	}
-	text := strings.Join(args, " ")
+	pattern, err := compileGrep(patterns[0], flags)
+	if err != nil {
+		return nil, errGrepUsage()
+	}
+	g := grep{pattern: pattern, invert: strings.Contains(flags, "v"), hasContext: len(counts) > 0}
+	g.before, g.after = contextOf(counts, "B"), contextOf(counts, "A")
+	return g, nil
+}
+
+// contextOf returns the count of -A or -B, or else that of -C.
+func contextOf(counts map[string]int, option string) int {
+	if count, ok := counts[option]; ok {
+		return count
+	}
+	return counts["C"]
+}
+
+func compileGrep(text, flags string) (*regexp.Regexp, error) {
 	if !strings.Contains(flags, "E") { // in a basic expression, the backslash makes these characters special
 		swaps := []string{`\\`, `\\`}
 		for _, c := range strings.Split("|+?(){}", "") {
@@ -35,52 +87,40 @@ func parseGrep(words []string) (Grep, error) {
 	if strings.Contains(flags, "i") {
 		text = "(?i)" + text
 	}
-	pattern, err := regexp.Compile(text)
-	if err != nil || len(args) != 1 || strings.Trim(flags, "ivE") != "" {
-		return Grep{}, say.Errorf("grep takes -i, -v, -E and one valid pattern here", "这里的 grep 只接受 -i、-v、-E 和一个有效的模式")
-	}
-	return Grep{pattern, strings.Contains(flags, "v")}, nil
+	return regexp.Compile(text)
 }
 
-// maxLineBytes is where a Filter breaks a line that doesn't end.
-const maxLineBytes = 1 << 20
-
-// Filter is a writer that passes on the lines that all of its Greps select.
-type Filter struct {
-	Greps   []Grep
-	Out     io.Writer
-	Matched bool
-	line    []byte
+func (g grep) start(emit func(string)) stageRun {
+	return &grepRun{grep: g, emit: emit, held: lastLines{limit: g.before}}
 }
 
-func (f *Filter) Write(p []byte) (int, error) {
-	for part := range bytes.Lines(p) {
-		if f.line = append(f.line, part...); part[len(part)-1] == '\n' || len(f.line) > maxLineBytes {
-			f.Flush()
+type grepRun struct {
+	grep
+	emit    func(string)
+	held    lastLines // since the last line that was passed on
+	skipped int       // how many those are, including the ones that are no longer held
+	owed    int       // lines of context after the last match
+	matched bool
+}
+
+func (r *grepRun) add(line string) {
+	switch {
+	case r.pattern.MatchString(line) != r.invert:
+		if r.hasContext && r.matched && r.skipped > len(r.held.lines) {
+			r.emit("--")
 		}
+		r.held.drain(r.emit)
+		r.emit(line)
+		r.matched, r.skipped, r.owed = true, 0, r.after
+	case r.owed > 0:
+		r.emit(line)
+		r.owed--
+	default:
+		r.held.add(line)
+		r.skipped++
 	}
-	return len(p), nil
 }
 
-// Flush ends the current line.
-func (f *Filter) Flush() {
-	text := bytes.TrimSuffix(f.line, []byte("\n"))
-	if len(f.line) > 0 && !slices.ContainsFunc(f.Greps, func(g Grep) bool { return g.pattern.Match(text) == g.invert }) {
-		f.Matched = true
-		_, _ = f.Out.Write(append(text, '\n')) // a screen that is gone cancels the program
-	}
-	f.line = f.line[:0]
-}
+func (r *grepRun) isDone() bool { return false }
 
-// CutGreps splits a command for Redis at its first unquoted "| grep". greps is nil if there is none.
-func CutGreps(line string) (command string, greps []Grep, err error) {
-	spans := tokenPattern.FindAllStringIndex(line, -1)
-	token := func(i int) string { return line[spans[i][0]:spans[i][1]] }
-	for i := 1; i+1 < len(spans); i++ {
-		if token(i) == "|" && token(i+1) == "grep" {
-			piped, err := parseCall("cat " + line[spans[i][0]:])
-			return strings.TrimSpace(line[:spans[i][0]]), piped.Filters, err
-		}
-	}
-	return line, nil, nil
-}
+func (r *grepRun) end() bool { return r.matched }

@@ -2,7 +2,6 @@ package cmdline_test
 
 import (
 	"cmp"
-	"strings"
 	"testing"
 
 	"redislab/lab/internal/cmdline"
@@ -27,6 +26,10 @@ func TestParse(t *testing.T) {
 		`ls > f`:                 `…"ls >" doesn't work…`,
 		`ls | wc`:                `…"| wc" doesn't work…`,
 		`ls | grep -c a`:         "grep takes -i, -v, -E…",
+		`ls | grep a -A`:         "grep takes -i, -v, -E…",
+		`ls | grep -B x a`:       "grep takes -i, -v, -E…",
+		`ls | tail -f`:           "tail takes only a number of lines here: tail -n 5",
+		`ls | head 3`:            "head takes only…",
 		`cd a`:                   "…Each node has its folder already…",
 	} {
 		calls, err := cmdline.Parse(line)
@@ -41,19 +44,4 @@ func TestIs(t *testing.T) {
 		testkit.Equal(t, line, cmdline.Is(line), want)
 	}
 	testkit.Equal(t, "CutPrompt", testkit.List(cmdline.CutPrompt("[me@host ~]# ls")), "ls, true")
-}
-
-func TestGrep(t *testing.T) {
-	for args, want := range map[string]string{
-		"a": "a+\nab\n", "a+": "a+\n", "-E 'B|b'": "B\nab\n", "-i b | grep -v a": "B\n", "x": "",
-	} {
-		calls, err := cmdline.Parse("ls | grep " + args)
-		testkit.Must(t, err)
-		var out strings.Builder
-		f := cmdline.Filter{Greps: calls[0].Filters, Out: &out}
-		_, _ = f.Write([]byte("a+\nB\na"))
-		_, _ = f.Write([]byte("b"))
-		f.Flush()
-		testkit.Equal(t, "grep "+args, testkit.List(out.String(), f.Matched), testkit.List(want, want != ""))
-	}
 }

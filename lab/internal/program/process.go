@@ -40,23 +40,33 @@ func (p *process) run(ctx context.Context) error {
 	}
 	p.Args, p.Input = mapWords(p.Args, p.shell.WithAddresses), p.shell.WithAddresses(p.Input)
 	p.stdin = &input{run: p, piped: slices.Collect(strings.Lines(p.Input))}
-	filter := &cmdline.Filter{Greps: p.Filters, Out: p.stderr}
+	untilBrokenPipe, breakPipe := context.WithCancel(ctx)
+	defer breakPipe()
+	filter := cmdline.NewFilter(p.Filters, p.stderr)
+	if p.isEndless() { // other programs run to their end, so that a head leaves no reshard half done
+		filter.OnBrokenPipe = breakPipe
+	}
 	if p.Filters != nil {
 		p.stdout = filter
 	}
 	status, err := map[string]func(context.Context) (int, error){
 		"redis-cli": p.redisCLI, "redis-server": p.redisServer, "redis-sentinel": p.redisServer,
 		"redis-check-aof": p.checkFile, "redis-check-rdb": p.checkFile, "cat": p.cat, "ls": p.ls,
-	}[p.Program](ctx)
-	filter.Flush()
+	}[p.Program](untilBrokenPipe)
+	isCancelled := untilBrokenPipe.Err() != nil
+	if isCancelled && ctx.Err() == nil {
+		status, err = 0, nil
+	}
+	isSelected := filter.End()
 	if p.finishRecord != nil {
 		line := "" // when played, a cancelled program might never end
-		if p.recorded.Input = p.stdin.history(); ctx.Err() == nil {
+		p.recorded.Input = p.stdin.history()
+		if !isCancelled {
 			line = p.recorded.String()
 		}
 		p.finishRecord(ctx, line, err != nil || status != 0)
 	}
-	if p.Filters != nil && !filter.Matched {
+	if !isSelected {
 		status = 1
 	}
 	if err = cmp.Or(ctx.Err(), err); err != nil || status == 0 {

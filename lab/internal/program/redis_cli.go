@@ -27,6 +27,14 @@ func optionValue(args []string, name string) string {
 	return ""
 }
 
+// isEndless reports whether the program is a redis-cli that prints until it is cancelled.
+func (p *process) isEndless() bool {
+	streams := []string{"monitor", "subscribe", "psubscribe", "ssubscribe", "--stat"}
+	isStream := func(arg string) bool { return slices.Contains(streams, strings.ToLower(arg)) }
+	repeatsForever := strings.HasPrefix(optionValue(p.Args, "-r"), "-")
+	return p.Program == "redis-cli" && (repeatsForever || slices.ContainsFunc(p.Args, isStream))
+}
+
 // redisCLI runs redis-cli as a client that can reach only the lab's addresses and files.
 func (p *process) redisCLI(ctx context.Context) (int, error) {
 	s, server, args := p.shell, p.defaultServer(), p.shell.resolveNodeNames(p.Args)

@@ -90,6 +90,8 @@ func TestRun(t *testing.T) {
 	terminal := program.Terminal{Home: l.nodes[0], Ask: func() (string, error) { return "", io.EOF }}
 	for _, c := range []struct{ line, want, recorded string }{
 		{"ls | grep node", "node-1\nnode-2", ""},
+		{"ls | grep x | head", "", ""},
+		{"ls | head -2 | tail -1", "node-2", ""},
 		{"ls | grep x", "error: ls: exit status 1: ", ""},
 		{"ls s", "redis.conf", ""},
 		{"ls -l", "error: ls takes one folder…", ""},

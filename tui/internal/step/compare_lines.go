@@ -60,9 +60,9 @@ func subjectOf(words []string) string {
 	return strings.Join(words, " ")
 }
 
-// withoutFilter returns a line without any "| grep".
+// withoutFilter returns a line without any "| grep", "| head" or "| tail".
 func withoutFilter(c kit.Cmd) kit.Cmd {
-	c.Line, _, _ = strings.Cut(c.Line, " | grep")
+	c.Line, _, _ = lab.CutGrep(c.Line) // it also cuts off a faulty filter
 	return c
 }
 
