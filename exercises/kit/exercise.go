@@ -175,6 +175,8 @@ type Check struct {
 	// Lost reports whether the check can no longer hold in this step, whatever the learner does. The learner is then told
 	// at once. Lost is called often and must not ask any node. nil means that the check can always recover.
 	Lost func(r *Run) bool
+	// Breach makes the check a rule of a task. Once Lost is true, it returns the proof that the rule was broken.
+	Breach func(r *Run) Text
 	// IsOnce is set by Once.
 	IsOnce bool
 }

@@ -64,6 +64,9 @@ func (r *Run) typeCommand(ctx context.Context, c Cmd) (string, error) {
 		}
 		return err.Error(), nil
 	}
+	if strings.EqualFold(args[0], "PSYNC") { // or the node would go on counting the connection as a replica
+		r.closeConsole(n.ID())
+	}
 	return v.String(), nil
 }
 

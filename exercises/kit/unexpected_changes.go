@@ -14,6 +14,7 @@ type Trouble struct {
 	Changed []Change // nodes in a state that the step does not expect; the learner can undo this
 	Faults  []string // unexpected faults on links; the learner can undo these too
 	Unmet   *Unmet   // what the step lacked at the latest RunDo, Peek or Check; nil for nothing
+	Breach  Text     // the proof, if the Lost check is a rule
 }
 
 // Change is a node in a state that the step does not expect.
@@ -83,6 +84,9 @@ func (r *Runner) Trouble() Trouble {
 		for _, c := range step.Checks {
 			if c.Lost != nil && c.Lost(run) {
 				t.Lost = c.Name
+				if c.Breach != nil {
+					t.Breach = c.Breach(run)
+				}
 				return t
 			}
 		}
@@ -155,6 +159,7 @@ const skipClockSpeed = 4
 
 // SkipTo takes all steps before the given one as the lab would, faster where the lab's clock allows it. The lesson is then at the
 // beginning of that step. It serves learners who come back to a lesson or try a step again.
+// It leaves no connection open.
 func (r *Runner) SkipTo(ctx context.Context, step int) error {
 	run := r.currentRun()
 	if run == nil || step <= r.At() {
@@ -173,5 +178,6 @@ func (r *Runner) SkipTo(ctx context.Context, step int) error {
 		}
 		r.Next()
 	}
+	run.closeConsoles()
 	return nil
 }
