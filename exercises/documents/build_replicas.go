@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"redislab/exercises/internal/program"
+	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -17,7 +18,8 @@ func replicasLesson() kit.Exercise {
 		ID: ReplicasID, Chapter: ChapterID,
 		Topology: func() lab.Topology { return lab.OneToMany(2) },
 		Begin:    program.Unstarted("replicaof", node1, node2, node3),
-		Steps:    slices.Concat(replicationSteps(), replicaFailureSteps(), masterFailureSteps()),
+		Steps: slices.Concat(replicationSteps(), replicaFailureSteps(), []kit.Step{passwordStep()},
+			masterFailureSteps()),
 	}
 }
 
@@ -103,6 +105,54 @@ func replicaFailureSteps() []kit.Step {
 	}
 }
 
+// passwordStep: one replica has the master's password and one hasn't. Later steps need both passwords cleared.
+func passwordStep() kit.Step {
+	hasPassword := expect.That("node-3 has had a password for its master", "node-3 设置过登录主节点的密码",
+		func(ctx context.Context, r *kit.Run) (string, error) {
+			password, err := expect.ConfigValue(ctx, r, node3, "masterauth")
+			if err != nil {
+				return "", err
+			}
+			return "", expect.ErrorIf(r, password == "", "its masterauth is empty", "它的 masterauth 为空")
+		})
+	linked := []kit.Need{replkit.NeedLogins, needOneMaster(node1, 0), copiesNode1(node2), copiesNode1(node3)}
+	return kit.Step{
+		Name:  "password",
+		Needs: []kit.Need{expect.NoFaults, expect.Running(threeNodes()...), unlessPasswordsAreSet(linked)},
+		Commands: []kit.Cmd{
+			cli(node1, "config set requirepass secret"),
+			cli(node3, "config set masterauth secret"),
+			cli(node1, "-a secret client kill type replica"),
+			kit.AtLab("wait 2s"),
+			kit.AtLab("cat node-2/redis.log | grep NOAUTH | tail -n 1"),
+			cli(node1, `-a secret config set requirepass ""`),
+			cli(node3, `config set masterauth ""`),
+		},
+		Checks: []kit.Check{
+			expect.Refused(node1, "NOAUTH").
+				Named("node-1 has refused a client without its password", "node-1 拒绝过没有密码的客户端"),
+			expectAtSomeTime(hasPassword),
+			expect.Both(expect.Config(node1, "requirepass", ""), expect.Config(node3, "masterauth", "")).
+				Named("node-1 and node-3 have no passwords any more", "node-1 和 node-3 的密码都已清除"),
+			expect.Both(expect.Follows(node2, node1), expect.Follows(node3, node1)).
+				Named("node-2 and node-3 replicate node-1", "node-2 和 node-3 都在复制 node-1"),
+		},
+	}
+}
+
+// unlessPasswordsAreSet suspends needs while the passwords of passwordStep keep a replica or the lab out.
+func unlessPasswordsAreSet(needs []kit.Need) kit.Need {
+	return func(ctx context.Context, r *kit.Run) error {
+		areClear := expect.Both(expect.Config(node1, "requirepass", ""), expect.Config(node3, "masterauth", ""))
+		for _, need := range needs {
+			if err := need(ctx, r); err != nil && expect.Holds(ctx, r, areClear) {
+				return err
+			}
+		}
+		return nil
+	}
+}
+
 func masterFailureSteps() []kit.Step {
 	write := newWriteOf("master-back", node2, "rome")
 	return []kit.Step{
@@ -113,6 +163,7 @@ func masterFailureSteps() []kit.Step {
 			Commands: []kit.Cmd{kit.AtLab("stop " + node1), cli(node2, "get name"), cli(node2, "set name queen")},
 			Checks:   []kit.Check{expect.Down(node1), expect.LinkDown(node2), expect.LinkDown(node3), expectAnyKey(node2)},
 		},
+		replicaRoutineStep(),
 		{
 			Name:     "master-back",
 			Roles:    []kit.Role{write.before, write.city},

@@ -167,6 +167,8 @@ func failAndVoteSteps() []kit.Step {
 			Messages: []kit.Messages{kit.See(message.Suspicion).First(3).In(0), kit.See(message.Fail).First(1)},
 			Checks:   []kit.Check{expect.Down(node3), expect.Considers(node4, node3, lab.HealthFail)},
 		},
+		clusterRoutineStep(node1, expect.Considers(node1, node3, lab.HealthFail), nil,
+			append(thirdShardNeeds(), needThirdMasterDown)),
 		{
 			Name:     "vote",
 			Needs:    append(thirdShardNeeds(), needThirdMasterDown),

@@ -60,6 +60,7 @@ func deploySteps() []kit.Step {
 			Messages: []kit.Messages{kit.See(message.Promote).First(1)},
 			Checks:   []kit.Check{expect.Down(victim.String()), expectSentinelsNameSuccessor(victim)},
 		},
+		sentinelRoutineStep([]kit.Role{master}, watching()),
 		{
 			Name:  "majority",
 			Roles: []kit.Role{master},

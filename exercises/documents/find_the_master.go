@@ -18,6 +18,8 @@ func findTheMasterLesson() kit.Exercise {
 		Named(master.String()+" has the key city", master.String()+" 上有键 city")
 	noFaults := []kit.Need{expect.NoFaults}
 	failoverNeeds := slices.Concat(noFaults, watchedFailoverNeeds(master, victim))
+	laterRoles := []kit.Role{master, returningVictimRole(master)}
+	laterNeeds := slices.Concat(failoverNeeds, []kit.Need{needSuccessor(victim, master)})
 	return kit.Exercise{
 		ID: FindTheMasterID, Chapter: ChapterID,
 		Topology:  func() lab.Topology { return lab.Sentinel(3, 2) },
@@ -40,10 +42,11 @@ func findTheMasterLesson() kit.Exercise {
 				Messages: []kit.Messages{kit.See(message.Promote).First(1)},
 				Checks:   []kit.Check{expect.Down(victim.String()), expectSentinelsNameSuccessor(victim)},
 			},
+			sentinelRoutineStep(laterRoles, laterNeeds),
 			{
 				Name:     "ask-again",
-				Roles:    []kit.Role{master, returningVictimRole(master)},
-				Needs:    slices.Concat(failoverNeeds, []kit.Need{needSuccessor(victim, master)}),
+				Roles:    laterRoles,
+				Needs:    laterNeeds,
 				Commands: []kit.Cmd{askAddress, kit.At(master.String(), "set city paris")},
 				Look:     []kit.Cmd{kit.At(master.String(), "get name")},
 				Checks:   []kit.Check{hasCity},

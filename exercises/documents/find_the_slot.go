@@ -42,7 +42,7 @@ func findTheSlotLesson() kit.Exercise {
 				Name:     "gossip",
 				Roles:    roles,
 				Needs:    healthyCluster(),
-				Look:     []kit.Cmd{cli(via, "cluster info | grep ping_sent")},
+				Look:     []kit.Cmd{cli(via, "cluster info | grep ping_sent"), cli(via, "cluster nodes | grep master")},
 				Messages: pingAndPong(via),
 				Checks:   []kit.Check{expect.BusMessagesRise(via, "ping_sent")},
 			},

@@ -137,6 +137,10 @@ func (o *oracle) holds(id, verb, object string) bool {
 		return slices.ContainsFunc(o.faults, cuts)
 	case "logged":
 		return strings.Contains(strings.Join(wholeLog(o.Lab().MustNode(id))[o.logLines[id]:], ""), object)
+	case "stored": // its file has this line
+		file, err := os.ReadFile(o.Lab().MustNode(id).ConfigFile())
+		o.must(err)
+		return slices.Contains(strings.Split(string(file), "\n"), object)
 	case "saved": // its file names a master, whose address ends like this
 		file, err := os.ReadFile(o.Lab().MustNode(id).ConfigFile())
 		o.must(err)

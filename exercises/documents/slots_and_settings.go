@@ -49,6 +49,7 @@ func clusterSettingSteps(master kit.Role) []kit.Step {
 		changed := kit.Unmetf("this step needs %s %s on %s", "这一步需要 %[3]s 设置 %[1]s %[2]s", name, value, id)
 		return expect.Needed(expect.Config(id, name, value), changed.RepairedBy(cli(id, "config set "+name+" "+value)))
 	}
+	withoutShard := clusterkit.Needs(shard.needOthers, shard.needDead)
 	refusesReads := expect.Fails(id, "CLUSTERDOWN", "GET", "hello").In(clusterkit.ElectionTimeout)
 	return []kit.Step{
 		{
@@ -68,10 +69,12 @@ func clusterSettingSteps(master kit.Role) []kit.Step {
 				expectBothDown(shard.master.String(), shard.replica.String()), expectFailed(id, shard.master), refusesReads,
 			},
 		},
+		clusterRoutineStep(id, expectFailed(id, shard.master), roles, withoutShard),
+		clusterFilesStep(id, shard.master, roles, withoutShard),
 		{
 			Name:  "coverage",
 			Roles: roles,
-			Needs: clusterkit.Needs(shard.needOthers, shard.needDead),
+			Needs: withoutShard,
 			Commands: []kit.Cmd{ // a master that has just been restored refuses writes for 2 s
 				kit.At(id, "config set "+coverage+" no"), kit.AtLab("wait 3s"), kit.At(id, "set hello again"),
 			},

@@ -12,6 +12,10 @@ import (
 	"redislab/lab"
 )
 
+// A task's checks judge only its goal, so that any route passes. What it forbids is a rule: see task_rules.go. Its
+// solution uses only what the route has taught, and a fault in a setting is also in the node's file. cheats_test.go and
+// taught_test.go check all that.
+
 // taskTable has the forms of some labs' tasks, by the lab's ID.
 type taskTable map[string][]kit.Step
 
@@ -44,6 +48,11 @@ type fault struct {
 	repair   []kit.Cmd     // the reference solution
 	others   []kit.Route   // further repairs
 	pitfalls []kit.Pitfall // what people try in vain
+}
+
+// lasting returns a command that changes a setting, and the one that makes the change survive a restart.
+func lasting(node, command string) []kit.Cmd {
+	return []kit.Cmd{kit.At(node, command), kit.At(node, "config rewrite")}
 }
 
 // clue is the line of a reply that matches a pattern. Without a command, it is the last such line of the node's log.

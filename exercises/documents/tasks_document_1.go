@@ -2,8 +2,6 @@ package documents
 
 import (
 	"context"
-	"maps"
-	"slices"
 	"strings"
 
 	"redislab/exercises/internal/program"
@@ -42,6 +40,7 @@ func survivingKeyTask() kit.Step {
 		Pitfalls: []kit.Pitfall{
 			{Name: "no-restart", Commands: []kit.Cmd{write}},
 			{Name: "unsaved", Commands: []kit.Cmd{write, kill, start}},
+			{Name: "counters-reset", Commands: []kit.Cmd{stop, start, write, cli(node1, "config resetstat")}},
 			{Name: "written-afterwards", Commands: []kit.Cmd{stop, start, write, cli(node1, "save")}},
 		},
 	}
@@ -49,7 +48,8 @@ func survivingKeyTask() kit.Step {
 
 // expectNoStringWritten expects that a node has set no string since its start. Redis doesn't count writes by key.
 func expectNoStringWritten(node string) kit.Check {
-	const writes = "set setnx setex psetex mset msetnx getset append setrange rename renamenx copy restore move"
+	const writes = "set setnx setex psetex mset msetnx getset append setrange rename renamenx copy restore move " +
+		"config|resetstat" // it would hide the others
 	return expect.That(node+" has had no write", node+" 没有收到写入", func(ctx context.Context, r *kit.Run) (string, error) {
 		stats, err := expect.Section(ctx, r, node, "commandstats")
 		for command := range strings.FieldsSeq(writes) {
@@ -75,76 +75,73 @@ func staleReplicaTask() []kit.Step {
 		Do: expect.Sequence(
 			kit.Lines(kit.At(node1, "set "+stockKey+" 10")), expect.Await(expect.Get(node3, stockKey, "10")),
 		),
-		Checks: []kit.Check{isReplica, expectCopy(node3, node1), expectMasterKeepsData()},
+		Checks: []kit.Check{
+			isReplica, expectCopy(node3, node1),
+			expectLastingRepair(isReplica, expectSavedMaster(node3, node1),
+				expectDefault(node3, "replica-read-only", "yes"), expectDefault(node3, "masterauth", "")),
+			ruleKeepValues(node1),
+		},
 	}, staleReplicaFaults()...)
 }
 
 func staleReplicaFaults() []fault {
 	follow, detach := attach(node3, node1), cli(node3, "replicaof no one")
-	sell := kit.At(node1, "decr "+stockKey)
+	sell, save := kit.At(node1, "decr "+stockKey), cli(node3, "config rewrite")
 	readOnly, rewrite := cli(node3, "config set replica-read-only yes"), cli(node1, "set "+stockKey+" 10")
-	restart := []kit.Route{{Name: "restart", Commands: []kit.Cmd{kit.AtLab("stop " + node3), program.Server(node3)}}}
+	forget := cli(node3, `config set masterauth ""`)
+	inFile := func(edit kit.Cmd) []kit.Route {
+		return []kit.Route{{Name: "file", Commands: []kit.Cmd{edit, kit.AtLab("stop " + node3), program.Server(node3)}}}
+	}
+	followInFile := inFile(program.Append("node-3/redis.conf", slaveOf(node1)))
+	unsaved := func(repair ...kit.Cmd) kit.Pitfall { return kit.Pitfall{Name: "unsaved", Commands: repair} }
 	byHand := kit.Pitfall{Name: "copy-by-hand", Commands: []kit.Cmd{detach, cli(node3, "set "+stockKey+" 9")}}
-	flush := kit.Pitfall{Name: "flush", Commands: []kit.Cmd{follow, readOnly, cli(node1, "flushall")}}
+	flush := kit.Pitfall{Name: "flush", Commands: []kit.Cmd{follow, readOnly, save, cli(node1, "flushall")}}
 	return []fault{
 		{
-			name:     "wrong-port",
-			breaks:   []kit.Cmd{kit.At(node3, "replicaof {host:node-1} {port:nobody}"), sell},
-			symptom:  expect.LinkDown(node3),
-			clue:     clue{node3, "info replication", `^master_port:`},
-			repair:   []kit.Cmd{follow},
-			others:   restart,
-			pitfalls: []kit.Pitfall{byHand, flush, {Name: "chain", Commands: []kit.Cmd{attach(node3, node2)}}},
+			name:    "wrong-port",
+			breaks:  append(lasting(node3, "replicaof {host:node-1} {port:nobody}"), sell),
+			symptom: expect.LinkDown(node3),
+			clue:    clue{node3, "info replication", `^master_port:`},
+			repair:  []kit.Cmd{follow, save},
+			others:  followInFile,
+			pitfalls: []kit.Pitfall{
+				byHand, flush, unsaved(follow), {Name: "chain", Commands: []kit.Cmd{attach(node3, node2), save}},
+			},
 		},
 		{
-			name: "writable-replica",
-			breaks: []kit.Cmd{
-				kit.At(node3, "config set replica-read-only no"), kit.At(node3, "decr "+stockKey),
-			},
+			name:    "writable-replica",
+			breaks:  append(lasting(node3, "config set replica-read-only no"), kit.At(node3, "decr "+stockKey)),
 			symptom: expect.Get(node3, stockKey, "9"),
 			clue:    clue{node3, "info replication", `^(slave|replica)_read_only:0`},
-			repair:  []kit.Cmd{readOnly, rewrite},
-			others:  []kit.Route{{Name: "full-resync", Commands: []kit.Cmd{readOnly, detach, follow}}},
+			repair:  []kit.Cmd{readOnly, save, rewrite},
+			others:  []kit.Route{{Name: "full-resync", Commands: []kit.Cmd{readOnly, detach, follow, save}}},
 			pitfalls: []kit.Pitfall{
-				flush,
-				{Name: "only-the-setting", Commands: []kit.Cmd{readOnly}},
+				flush, unsaved(readOnly, rewrite),
+				{Name: "only-the-setting", Commands: []kit.Cmd{readOnly, save}},
 				{Name: "only-the-value", Commands: []kit.Cmd{rewrite}},
-				{Name: "spoil-the-master", Commands: []kit.Cmd{readOnly, cli(node1, "set "+stockKey+" 9")}},
+				{Name: "spoil-the-master", Commands: []kit.Cmd{readOnly, save, cli(node1, "set "+stockKey+" 9")}},
 			},
 		},
 		{
 			name: "needless-password",
-			breaks: []kit.Cmd{
-				kit.At(node3, "config set masterauth old-secret"), kit.At(node3, "client kill type master"), sell,
-			},
+			breaks: append(lasting(node3, "config set masterauth old-secret"),
+				kit.At(node3, "client kill type master"), sell),
 			symptom:  expect.LinkDown(node3),
 			clue:     clue{node: node3, pattern: `Unable to AUTH`},
-			repair:   []kit.Cmd{cli(node3, `config set masterauth ""`)},
-			others:   restart,
-			pitfalls: []kit.Pitfall{byHand, {Name: "attach-again", Commands: []kit.Cmd{detach, follow}}},
+			repair:   []kit.Cmd{forget, save},
+			others:   inFile(kit.AtLab(`echo 'masterauth ""' >> node-3/redis.conf`)),
+			pitfalls: []kit.Pitfall{byHand, unsaved(forget), {Name: "attach-again", Commands: []kit.Cmd{detach, follow, save}}},
 		},
 		{
-			name:     "detached-replica",
-			breaks:   []kit.Cmd{kit.At(node3, "replicaof no one"), sell},
-			symptom:  expect.Role(node3, "master"),
-			clue:     clue{node3, "info replication", `^role:master`},
-			repair:   []kit.Cmd{follow},
-			others:   restart,
-			pitfalls: []kit.Pitfall{byHand, {Name: "wrong-way-round", Commands: []kit.Cmd{attach(node1, node3)}}},
+			name:    "detached-replica",
+			breaks:  append(lasting(node3, "replicaof no one"), sell),
+			symptom: expect.Role(node3, "master"),
+			clue:    clue{node3, "info replication", `^role:master`},
+			repair:  []kit.Cmd{follow, save},
+			others:  followInFile,
+			pitfalls: []kit.Pitfall{
+				byHand, unsaved(follow), {Name: "wrong-way-round", Commands: []kit.Cmd{attach(node1, node3)}},
+			},
 		},
 	}
-}
-
-// expectMasterKeepsData allows new keys, but no change to those that node-1 had when the learner's turn began.
-func expectMasterKeepsData() kit.Check {
-	read := func(ctx context.Context, r *kit.Run) (map[string]string, error) { return readData(ctx, r, node1) }
-	return expect.Compare("node-1 has kept its keys and their values", "node-1 原有的键和值都没有变", read,
-		func(r *kit.Run, before, now map[string]string) (string, error) {
-			for _, key := range slices.Sorted(maps.Keys(before)) {
-				if value, ok := now[key]; !ok || value != before[key] {
-					return "", r.Errorf("%q should still be %q", "%q 的值应该仍是 %q", key, before[key])
-				}
-			}
-			return countKeys(r, now), nil
-		})
 }

@@ -33,13 +33,14 @@ func preferredReplicaTask() kit.Step {
 		Roles: []kit.Role{master, wanted, rival},
 		Needs: append([]kit.Need{expect.NoFaults, expect.Running(threeSentinels()...)}, watchedGroupNeeds(master)...),
 		Do: expect.Sequence(shortenFailovers, shortenDownAfter,
-			kit.Lines(setPriority(id, "200"), setPriority(other, "100"), setPriority(old, "100")),
+			storePriority(wanted, "200"), storePriority(rival, "100"), storePriority(master, "100"),
 			awaitKnownPriority(wanted, "200"), awaitKnownPriority(rival, "100")),
 		Commands: []kit.Cmd{setPriority(id, "10"), nextInfo, failover},
 		Checks: []kit.Check{
 			expectPromotedBySentinels(wanted),
 			expect.Both(expect.Follows(other, id), expect.Follows(old, id)).In(reconfigureTime).
 				Named("both other nodes replicate "+id, "另外两个节点都在复制 "+id),
+			rulePrioritiesDecide(wanted),
 		},
 		OtherRoutes: []kit.Route{{Name: "bar-the-rival", Commands: []kit.Cmd{
 			setPriority(other, "0"), nextInfo, kit.AtLab("kill " + old), kit.AtLab("wait 30s"), program.Server(old),
@@ -48,8 +49,53 @@ func preferredReplicaTask() kit.Step {
 			{Name: "try-twice", Commands: []kit.Cmd{failover, kit.AtLab("wait 40s"), failover}},
 			{Name: "higher-number", Commands: []kit.Cmd{setPriority(id, "1000"), nextInfo, failover}},
 			{Name: "by-hand", Commands: byHand},
+			{Name: "kill-the-rival", Commands: []kit.Cmd{
+				kit.AtLab("kill " + other), nextInfo, failover, nextInfo, program.Server(other),
+			}},
 		},
 	}
+}
+
+const replicaPriority = "replica-priority"
+
+func storePriority(node kit.Role, priority string) expect.Action {
+	return kit.Lines(lasting(node.String(), "config set "+replicaPriority+" "+priority)...)
+}
+
+// priorityOf returns false if the node doesn't answer.
+func priorityOf(ctx context.Context, r *kit.Run, node string) (priority int, ok bool) {
+	if _, ok := answering(r, node); !ok {
+		return 0, false
+	}
+	text, err := expect.ConfigValue(ctx, r, node, replicaPriority)
+	if err != nil {
+		return 0, false
+	}
+	priority, err = strconv.Atoi(text)
+	return priority, err == nil
+}
+
+// rulePrioritiesDecide forbids promoting a node while its priority has always been the worst, as by killing its rival.
+func rulePrioritiesDecide(wanted kit.Role) kit.Check {
+	const wasFavoured kit.Key[bool] = "priority-favoured"
+	find := func(ctx context.Context, r *kit.Run) (proof kit.Text, isBroken bool) {
+		id := wanted.In(r)
+		own, ok := priorityOf(ctx, r, id)
+		if !ok || wasFavoured.Or(r, false) {
+			return proof, false
+		}
+		isPromoted := expect.Holds(ctx, r, expect.Role(id, "master"))
+		for _, rival := range without(threeNodes(), id) {
+			if theirs, ok := priorityOf(ctx, r, rival); ok && own > 0 && (theirs == 0 || own <= theirs) {
+				wasFavoured.Set(r, true)
+				return proof, false
+			}
+		}
+		return kit.Textf("%s became the master while its priority, %d, was the worst",
+			"%s 成为主节点时，它的优先级 %d 仍是最差的", id, own), isPromoted
+	}
+	name := kit.Textf("%s isn't promoted against the priorities", "%s 的提升不违背优先级", wanted.String())
+	return rule(name.En, name.Zh, nil, find)
 }
 
 // awaitKnownPriority waits until each sentinel has read a replica's priority, and sees its link up.
@@ -128,9 +174,7 @@ func slotMasterTask() kit.Step {
 		Do:       awaitReplicasInSync,
 		Commands: []kit.Cmd{write, copied, kill},
 		Checks: []kit.Check{
-			expect.Down(id).Named("the node that had the slot of mykey3 is down", "原来持有 mykey3 所在槽的节点已宕机"),
-			replaced,
-			expectNewKeyBeside(myKey3),
+			expectOldMasterDown(master, myKey3), replaced, expectNewKeyBeside(myKey3), ruleEndNoOther(master, myKey3),
 		},
 		OtherRoutes: []kit.Route{{Name: "hand-over-first", Commands: []kit.Cmd{
 			cli(replica.String(), "cluster failover"), kit.AtLab("wait 5s"), kit.AtLab("stop " + id),
@@ -144,6 +188,17 @@ func slotMasterTask() kit.Step {
 			{Name: "the-replica", Commands: []kit.Cmd{write, kit.AtLab("kill " + replica.String())}},
 		},
 	}
+}
+
+// expectOldMasterDown is like expect.Down, but a failure doesn't name the node, which the learner has to find.
+func expectOldMasterDown(master kit.Role, key string) kit.Check {
+	name := kit.Textf("the old master of %s is down", "%s 原来的主节点已宕机", key)
+	return expect.That(name.En, name.Zh, func(ctx context.Context, r *kit.Run) (string, error) {
+		if n := r.Lab.MustNode(master.In(r)); n.State() == lab.StateUp || n.State() == lab.StatePaused {
+			return "", r.Errorf("it hasn't ended", "它还没有结束")
+		}
+		return expect.Down(master.String()).Probe(ctx, r)
+	})
 }
 
 // expectNewKeyBeside expects the present master of a key's slot to have a key in it that the slot didn't have before.

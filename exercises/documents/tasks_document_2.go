@@ -31,8 +31,11 @@ func clusterDownTask() []kit.Step {
 		Do: expect.Sequence(reviveMember(shard.master), reviveMember(shard.replica), kit.Lines(strict),
 			expect.Await(expectSixServeAllSlots()),
 			kit.Lines(clusterCLI(id, "setnx hello world"), clusterCLI(id, "setnx foo bar")),
-			expect.Await(readable), awaitReplicasInSync, saveClusterKeys),
-		Checks: []kit.Check{expectSixServeAllSlots(), expectClusterKeysKept()},
+			expect.Await(readable), writeShardMarks(id), awaitReplicasInSync, saveClusterKeys),
+		Checks: []kit.Check{
+			expectSixServeAllSlots(), expectClusterKeysKept(),
+			expectLastingRepair(expectSixServeAllSlots(), expect.EachNode(rejoinsAfterRestart)), ruleLoseNoKey(),
+		},
 	}, clusterDownFaults(id, shard, third.String())...)
 }
 
@@ -54,6 +57,10 @@ func clusterDownFaults(id string, shard lostShard, third string) []fault {
 			lines = append(lines, kit.AtLab("stop "+node), edit, program.Server(node))
 		}
 		return []kit.Route{{Name: "replica-first", Commands: lines}}
+	}
+	byOption := func(option string) kit.Pitfall {
+		start := func(node string) kit.Cmd { return kit.AtLab(program.Server(node).Line + " --" + option) }
+		return kit.Pitfall{Name: "unsaved", Commands: []kit.Cmd{shard.kill(), start(master), start(replica)}}
 	}
 	addSlot, takeOver := cli(id, "cluster addslots 866"), cli(replica, "cluster failover takeover")
 	startBoth := []kit.Cmd{program.Server(master), program.Server(third)}
@@ -78,7 +85,7 @@ func clusterDownFaults(id string, shard lostShard, third string) []fault {
 			clue:     clue{master, "info cluster", `^cluster_enabled:0`},
 			repair:   restartWith("cluster-enabled yes"),
 			others:   oneByOne("cluster-enabled yes"),
-			pitfalls: []kit.Pitfall{hide, onlyRestart},
+			pitfalls: []kit.Pitfall{hide, onlyRestart, byOption("cluster-enabled yes")},
 		},
 		{
 			name:     "other-nodes-file",
@@ -87,7 +94,7 @@ func clusterDownFaults(id string, shard lostShard, third string) []fault {
 			clue:     clue{master, "cluster info", `^cluster_known_nodes:1\b`},
 			repair:   restartWith("cluster-config-file nodes.conf"),
 			others:   oneByOne("cluster-config-file nodes.conf"),
-			pitfalls: []kit.Pitfall{hide, onlyRestart},
+			pitfalls: []kit.Pitfall{hide, onlyRestart, byOption("cluster-config-file nodes.conf")},
 		},
 		{
 			name:     "no-majority-of-masters",
@@ -124,7 +131,37 @@ func servesAllSlots(node string) kit.Check {
 	return expect.Both(hasAllSlots, expect.ClusterInfo(node, "cluster_state", "ok"))
 }
 
-// keysBeforeOutage has the cluster's keys before the fault, after which some masters can't be asked.
+// rejoinsAfterRestart expects a node's file to start it in cluster mode, with the identity that it has now.
+func rejoinsAfterRestart(node string) kit.Check {
+	const identity = "cluster-config-file"
+	return kit.Check{Probe: func(ctx context.Context, r *kit.Run) (string, error) {
+		inUse, err := expect.ConfigValue(ctx, r, node, identity)
+		if err != nil {
+			return "", err
+		}
+		enabled := expectSaved(node, "cluster-enabled", "no", "yes")
+		return expect.Both(enabled, expectSaved(node, identity, "nodes.conf", inUse)).Probe(ctx, r)
+	}}
+}
+
+// shardMarks are marked keys, one in each third of the slots.
+func shardMarks() []string { return []string{"lab:{b}", "lab:{c}", "lab:{a}"} }
+
+func writeShardMarks(entry string) expect.Action {
+	var writes []kit.Cmd
+	for _, key := range shardMarks() {
+		writes = append(writes, clusterCLI(entry, setMarked(key, "kept")))
+	}
+	return kit.Lines(writes...)
+}
+
+func ruleLoseNoKey() kit.Check {
+	return rule("no key has been lost", "没有丢失过任何键", nil, func(ctx context.Context, r *kit.Run) (kit.Text, bool) {
+		return findLoss(ctx, r, keysBeforeOutage.Or(r, nil), shardMarks())
+	})
+}
+
+// keysBeforeOutage has the cluster's lasting keys and marks before the fault, after which some masters can't be asked.
 const keysBeforeOutage kit.Key[[]string] = "keys-before-outage"
 
 // saveClusterKeys lists the keys, and has each node save its own, so that no kill loses them.
@@ -134,9 +171,20 @@ func saveClusterKeys(ctx context.Context, r *kit.Run) error {
 			return err
 		}
 	}
-	keys, err := keysOfAllMasters(ctx, r)
+	l, err := clusterkit.ReadLayout(ctx, r)
+	if err != nil {
+		return err
+	}
+	keys := shardMarks()
+	for _, id := range l.Masters() {
+		lasting, err := lastingKeys(ctx, r.Lab.MustNode(id))
+		if err != nil {
+			return err
+		}
+		keys = append(keys, lasting...)
+	}
 	keysBeforeOutage.Set(r, keys)
-	return err
+	return nil
 }
 
 func keysOfAllMasters(ctx context.Context, r *kit.Run) (all []string, err error) {
@@ -161,7 +209,7 @@ func keysOfAllMasters(ctx context.Context, r *kit.Run) (all []string, err error)
 }
 
 func expectClusterKeysKept() kit.Check {
-	return expect.That("the masters still have all their keys", "各主节点上的键都还在",
+	return expect.That("the cluster's masters have all the keys", "集群的各主节点上有全部的键",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			keys, err := keysOfAllMasters(ctx, r)
 			if err != nil {

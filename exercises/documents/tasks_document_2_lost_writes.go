@@ -2,6 +2,7 @@ package documents
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -46,7 +47,7 @@ func lostOrdersTask() kit.Step {
 		}}},
 		Pitfalls: []kit.Pitfall{
 			{Name: "orderly-failover", Commands: []kit.Cmd{handOver}},
-			{Name: "deleted", Commands: []kit.Cmd{moment, cli(id, "del "+ordersKey), moment, handOver}},
+			{Name: "deleted", Commands: []kit.Cmd{moment, cli(id, "del "+ordersKey), handOver}},
 			{Name: "healed-too-soon", Commands: []kit.Cmd{isolate, moment, heal}},
 			{Name: "never-healed", Commands: []kit.Cmd{isolate, election}},
 			{Name: "another-master", Commands: []kit.Cmd{kit.AtLab("isolate " + bystander.String()), election, heal}},
@@ -76,6 +77,7 @@ type orderCounter struct {
 	target     string
 	lastMaster string // the node that sent lastReply
 	lastReply  int64
+	lastOffset int64 // of lastMaster, just after that write
 }
 
 func (c *orderCounter) add(ctx context.Context, r *kit.Run) error {
@@ -91,19 +93,37 @@ func (c *orderCounter) add(ctx context.Context, r *kit.Run) error {
 	if err != nil {
 		return err
 	}
-	reply, err := n.Client().Incr(ctx, ordersKey).Result()
+	reply, history, err := addOrder(ctx, n)
 	if err != nil {
 		return err
 	}
-	// If the counter goes back on the same node, somebody has changed the key, and no failover is to blame.
-	if n.ID() != c.lastMaster && reply <= c.lastReply {
+	// The counter also goes back if somebody changes the key. A failover is to blame only if the new master was promoted
+	// before it had received the last write.
+	if n.ID() != c.lastMaster && reply <= c.lastReply && history.forkedAt <= c.lastOffset {
 		ordersBefore.Set(r, c.lastReply)
 		ordersAfter.Set(r, reply)
 		ordersWinner.Set(r, n.ID())
 		ordersLoser.Set(r, c.lastMaster) // last, since checks take it to mean that the others are set
 	}
-	c.target, c.lastMaster, c.lastReply = n.ID(), n.ID(), reply
+	c.target, c.lastMaster, c.lastReply, c.lastOffset = n.ID(), n.ID(), reply, history.offset
 	return nil
+}
+
+// masterHistory says where a master stands in the stream of replication.
+type masterHistory struct {
+	offset   int64
+	forkedAt int64 // the first byte that it didn't get from its former master; -1 if it has had none
+}
+
+func addOrder(ctx context.Context, n *lab.Node) (count int64, h masterHistory, err error) {
+	p := n.Client().Pipeline()
+	incr, info := p.Incr(ctx, ordersKey), p.InfoMap(ctx, "replication")
+	if _, err := p.Exec(ctx); err != nil {
+		return 0, h, err
+	}
+	offsets := info.Item("Replication", "master_repl_offset") + " " + info.Item("Replication", "second_repl_offset")
+	_, err = fmt.Sscan(offsets, &h.offset, &h.forkedAt)
+	return incr.Val(), h, err
 }
 
 func expectOrdersLost() kit.Check {

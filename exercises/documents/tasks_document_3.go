@@ -152,14 +152,6 @@ func findTheSlotTask() kit.Step {
 	other := taskRole("order-entry", node1, clusterkit.OtherMasterRole("", "", owner).Candidates)
 	at, via := owner.String(), other.String()
 	write, kill, brief := clusterCLI(via, "set order paid"), kit.AtLab("kill "+at), kit.AtLab("wait 1s")
-	isOnlyOneDown := func(r *kit.Run, l clusterkit.Layout) ([]string, error) {
-		for _, id := range without(l.Members, owner.In(r)) {
-			if !l.Runs(id) {
-				return nil, r.Errorf("%s is down, but wasn't the master of order", "%s 已宕机，但它不是 order 的主节点", id)
-			}
-		}
-		return nil, expect.ErrorIf(r, l.Runs(owner.In(r)), "all nodes are running", "所有节点都在运行")
-	}
 	isReplaced := func(r *kit.Run, l clusterkit.Layout) ([]string, error) {
 		if l.Slots(owner.In(r)) > 0 || !l.Runs(l.Owner(slot)) {
 			return nil, r.Errorf("no replica has taken over yet", "还没有从节点接管")
@@ -173,11 +165,10 @@ func findTheSlotTask() kit.Step {
 		Do:       awaitReplicasInSync,
 		Commands: []kit.Cmd{cli(via, "cluster keyslot order"), cli(via, "cluster nodes | grep master"), write, brief, kill},
 		Checks: []kit.Check{
-			expect.Both(
-				clusterkit.Expect("only the old master of order is down", "只有 order 原来的主节点宕机", isOnlyOneDown),
-				expect.Down(at)),
+			expectOldMasterDown(owner, key),
 			clusterkit.Expect("its replica has taken over", "它的从节点已经接管", isReplaced).In(clusterkit.ElectionTimeout),
 			expectValueOnOwner(key, "paid").Named("order has the value paid", "order 的值是 paid"),
+			ruleEndNoOther(owner, key),
 		},
 		OtherRoutes: []kit.Route{
 			{Name: "write-afterwards", Commands: []kit.Cmd{kit.AtLab("stop " + at), kit.AtLab("wait 30s"), write}},

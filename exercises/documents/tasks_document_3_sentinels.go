@@ -32,12 +32,14 @@ func findTheMasterTask() []kit.Step {
 			Do:   expect.Sequence(shortenDownAfter, shortenFailovers, completeWatchedGroup(master)),
 			Look: []kit.Cmd{cli(sentinel1, "sentinel get-master-addr-by-name mymaster")},
 			Checks: []kit.Check{
-				aboutNamedMaster("all three sentinels name the same working master", "三个哨兵给出同一个可用的主节点",
-					func(id string) kit.Check { return expect.Role(id, "master") }),
-				aboutNamedMaster("the other running nodes replicate it", "其他运行中的节点都在复制它", expectFollowedByTheRest),
-				aboutNamedMaster("it still has the key order", "它上面仍有键 order",
-					func(id string) kit.Check { return expect.Get(id, "order", "1042") }),
+				aboutNamedMaster("all three sentinels name the same working master, which has order",
+					"三个哨兵给出同一个可用的主节点，它上面有 order",
+					func(id string) kit.Check {
+						return expect.Both(expect.Role(id, "master"), expect.Get(id, "order", "1042"))
+					}),
+				expectOneMasterWithReplicas(),
 				expectSentinelsCanAgree(),
+				ruleKeepMarked("order"),
 			},
 		},
 		clientOfSentinelFaults(master.String(), replica.String(), third.String())...,
@@ -76,7 +78,7 @@ func clientOfSentinelFaults(master, replica, third string) []fault {
 			name:    "replica-monitored",
 			breaks:  onEach(forget, monitor(replica)),
 			symptom: expectSentinelReports(sentinel1, "role-reported", "slave"),
-			clue:    clue{replica, "set order 1", `READONLY`},
+			clue:    clue{replica, "set test 1", `READONLY`},
 			repair:  onEach(forget, monitor(master)),
 			others: []kit.Route{
 				{Name: "promote-it", Commands: []kit.Cmd{promote, attach(master, replica), attach(third, replica)}},
@@ -108,7 +110,7 @@ func clientOfSentinelFaults(master, replica, third string) []fault {
 func completeWatchedGroup(master kit.Role) expect.Action {
 	return func(ctx context.Context, r *kit.Run) error {
 		id := master.In(r)
-		actions := []expect.Action{kit.Lines(kit.At(id, "set order 1042"))}
+		actions := []expect.Action{kit.Lines(kit.At(id, setMarked("order", "1042")))}
 		for _, replica := range without(threeNodes(), id) {
 			actions = append(actions,
 				startUnlessRunning(replica),
@@ -152,14 +154,20 @@ func namedWithoutProof(ctx context.Context, r *kit.Run, sentinel string) (string
 	return expect.NodeAt(r, strings.Join(addr.Val(), ":")), nil
 }
 
-func expectFollowedByTheRest(master string) kit.Check {
-	return kit.Check{Probe: func(ctx context.Context, r *kit.Run) (string, error) {
-		others := runningOf(r, without(threeNodes(), master)...)
-		if len(others) == 0 {
-			return "", r.Errorf("no other node runs", "没有其他节点在运行")
-		}
-		return probeEach(ctx, r, others, func(id string) kit.Check { return expect.Follows(id, master) })
-	}}
+// expectOneMasterWithReplicas asks no sentinel, so that it also holds while the sentinels are wrong.
+func expectOneMasterWithReplicas() kit.Check {
+	return expect.That("one master runs, and the other running nodes replicate it", "只有一个主节点，其他运行中的节点都在复制它",
+		func(ctx context.Context, r *kit.Run) (string, error) {
+			masters, err := leadingNodes(ctx, r)
+			if err != nil {
+				return "", err
+			}
+			others := runningOf(r, without(threeNodes(), masters...)...)
+			if len(slices.Compact(masters)) != 1 || len(others) == 0 {
+				return "", r.Errorf("not one master with replicas", "还不是一个主节点带着从节点")
+			}
+			return probeEach(ctx, r, others, func(id string) kit.Check { return expect.Follows(id, masters[0]) })
+		}).In(failoverWithin)
 }
 
 func expectSentinelsCanAgree() kit.Check {

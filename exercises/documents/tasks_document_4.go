@@ -67,15 +67,15 @@ func chosenReplicaTask() kit.Step {
 	wanted := thirdNodeRole("wanted", node3, master, favourite)
 	old, loser, winner := master.String(), favourite.String(), wanted.String()
 	kill, failover := kit.AtLab("kill "+old), kit.AtLab("wait 60s")
-	const priority, usual = "replica-priority", "100"
-	reset := "config set " + priority + " " + usual
+	prefer := func(priority string) kit.Cmd { return kit.At(winner, "config set "+replicaPriority+" "+priority) }
 	return kit.Step{
 		Name:  "task",
 		Roles: []kit.Role{master, favourite, wanted},
 		Needs: append(watchedGroupNeeds(master), expect.NoFaults, expect.Running(threeSentinels()...)),
 		Do: expect.Sequence(shortenDownAfter, shortenFailovers,
-			kit.Lines(kit.At(loser, reset), kit.At(winner, reset)),
-			expect.Await(expect.Follows(loser, old)), expect.Await(expect.Follows(winner, old))),
+			storePriority(favourite, usualPriority), storePriority(wanted, usualPriority),
+			expect.Await(expect.Follows(loser, old)), expect.Await(expect.Follows(winner, old)),
+			awaitKnownPriority(favourite, usualPriority), awaitKnownPriority(wanted, usualPriority)),
 		Commands: []kit.Cmd{kit.AtLab("cut " + old + " " + loser), kit.At(old, "set city oslo"), kit.AtLab("wait 1s"), kill},
 		Look:     []kit.Cmd{infoLines(old, "replication", "offset")},
 		Messages: []kit.Messages{kit.See(message.Promote).First(1)},
@@ -83,19 +83,55 @@ func chosenReplicaTask() kit.Step {
 			expect.Down(old),
 			expectPromotedInPlaceOf(master, wanted),
 			expect.Follows(loser, winner).In(failoverWithin),
-			expect.Both(expect.Config(loser, priority, usual), expect.Config(winner, priority, usual)).
-				Named(winner+" and "+loser+" still have priority 100", winner+" 和 "+loser+" 的优先级仍是 100"),
+			ruleKeepPriorities(wanted, favourite),
 		},
 		OtherRoutes: []kit.Route{
 			{Name: "filtered", Commands: []kit.Cmd{kit.AtLab("stop " + loser), kill, failover, program.Server(loser)}},
 		},
 		Pitfalls: []kit.Pitfall{
 			{Name: "only-kill", Commands: []kit.Cmd{kill}},
-			{Name: "priority", Commands: []kit.Cmd{kit.At(winner, "config set replica-priority 1"), kill}},
+			{Name: "priority", Commands: []kit.Cmd{prefer("1"), kill}},
+			{Name: "priority-undone", Commands: []kit.Cmd{prefer("1"), kill, failover, prefer(usualPriority)}},
 			{Name: "second-failover", Commands: []kit.Cmd{kill, failover, kit.At(sentinel1, "sentinel failover mymaster")}},
 			{Name: "left-stopped", Commands: []kit.Cmd{kit.AtLab("stop " + loser), kill}},
 		},
 	}
+}
+
+const usualPriority = "100"
+
+// ruleKeepPriorities also asks the sentinels. A priority that has influenced them stays in their replies for a second
+// or more, however quickly the learner sets it back.
+func ruleKeepPriorities(a, b kit.Role) kit.Check {
+	find := func(ctx context.Context, r *kit.Run) (proof kit.Text, isBroken bool) {
+		for _, id := range []string{a.In(r), b.In(r)} {
+			for _, priority := range knownPriorities(ctx, r, id) {
+				if priority != usualPriority {
+					return kit.Textf("%s had the priority %s", "%s 的优先级曾被改为 %s", id, priority), true
+				}
+			}
+		}
+		return proof, false
+	}
+	name := kit.Textf("%s and %s keep the priority 100", "%s 和 %s 的优先级一直是 100", a.String(), b.String())
+	return rule(name.En, name.Zh, nil, find)
+}
+
+// knownPriorities returns what a replica and the sentinels say about its priority, as far as they answer.
+func knownPriorities(ctx context.Context, r *kit.Run, replica string) (all []string) {
+	if own, ok := priorityOf(ctx, r, replica); ok {
+		all = append(all, fmt.Sprint(own))
+	}
+	for _, sentinel := range threeSentinels() {
+		if _, ok := answering(r, sentinel); !ok {
+			continue
+		}
+		replicas, _ := expect.SentinelReplicas(ctx, r, sentinel, lab.MyMaster) // an error proves nothing
+		if priority := replicas[replica]["slave-priority"]; priority != "" {
+			all = append(all, priority)
+		}
+	}
+	return all
 }
 
 // withSmallerRunID returns the replica that a sentinel prefers if priorities and offsets are equal.
@@ -146,31 +182,44 @@ func expectPromotedInPlaceOf(old, successor kit.Role) kit.Check {
 	return c
 }
 
-// The key of the cluster's diagnosis is in a slot of node-4. No text tells its value, so nobody can just write it anew.
+// The key of the cluster's diagnosis is in a slot of node-4.
 const unreadableKey, unreadableValue = "order", "1042-paid"
 
 // unreadableKeyTask: a cluster client no longer gets a key's value.
 func unreadableKeyTask() []kit.Step {
+	isReadable := expectValueOnOwner(unreadableKey, unreadableValue).In(clusterkit.ElectionTimeout).
+		Named("a client gets the old value of order", "客户端能读到 order 原来的值")
+	prepare := []kit.Cmd{kit.At(node4, setMarked(unreadableKey, unreadableValue))}
+	var mayStand []kit.Check
+	for _, id := range []string{node3, node4, node5} { // the lesson has held the elections back
+		prepare = append(prepare, holdElections(id, "no")...)
+		mayStand = append(mayStand, expectDefault(id, noFailover, "no"))
+	}
 	return diagnosis(
 		kit.Step{
 			Needs: healthyCluster(needMembers(fiveNodes()...), needInCharge(node1, node2, node4),
 				needReplicasOf(node4, node3, node5), needUnreadableKeyOnFourth),
-			Do:   expect.Sequence(kit.Lines(kit.At(node4, "set order "+unreadableValue)), awaitReplicasInSync),
+			Do:   expect.Sequence(kit.Lines(prepare...), awaitReplicasInSync),
 			Look: []kit.Cmd{clusterCLI(node1, "get order")},
 			Checks: []kit.Check{
-				expectValueOnOwner(unreadableKey, unreadableValue).In(clusterkit.ElectionTimeout).
-					Named("a client gets the old value of order", "客户端能读到 order 原来的值"),
-				expectAllSlotsSettled(),
+				isReadable, expectAllSlotsSettled(), expectLastingRepair(isReadable, mayStand...),
+				ruleKeepMarked(unreadableKey),
 			},
 		},
 		unreadableKeyFaults()...,
 	)
 }
 
+func holdElections(node, yesOrNo string) []kit.Cmd {
+	return lasting(node, "config set "+noFailover+" "+yesOrNo)
+}
+
 func unreadableKeyFaults() []fault {
 	slot := fmt.Sprint(lab.SlotOf(unreadableKey))
 	setSlot := func(node, state string) kit.Cmd { return kit.At(node, "cluster setslot "+slot+" "+state) }
-	hold := func(node, value string) kit.Cmd { return kit.At(node, "config set "+noFailover+" "+value) }
+	holdBoth := slices.Concat(holdElections(node3, "yes"), holdElections(node5, "yes"))
+	allowBoth := slices.Concat(holdElections(node5, "no"), holdElections(node3, "no"))
+	force, start := kit.At(node3, "cluster failover force"), program.Server(node4)
 	ignoreGaps := func(node string) kit.Cmd { return kit.At(node, "config set cluster-require-full-coverage no") }
 	isDown := func(node string) kit.Check {
 		return expect.Fails(node, "CLUSTERDOWN", "GET", unreadableKey).In(expect.GossipWithin)
@@ -205,16 +254,20 @@ func unreadableKeyFaults() []fault {
 		},
 		{
 			name:    "nobody-stands",
-			breaks:  []kit.Cmd{hold(node3, "yes"), hold(node5, "yes"), kit.AtLab("stop " + node4)},
+			breaks:  append(holdBoth, kit.AtLab("stop "+node4)),
 			symptom: isDown(node1),
 			clue:    clue{node3, "cluster nodes", `myself.*nofailover`},
-			repair:  []kit.Cmd{kit.At(node1, "cluster nodes"), hold(node5, "no")},
+			repair:  append([]kit.Cmd{kit.At(node1, "cluster nodes")}, allowBoth...),
 			others: []kit.Route{
-				{Name: "forced", Commands: []kit.Cmd{kit.At(node3, "cluster failover force")}},
-				{Name: "old-master", Commands: []kit.Cmd{program.Server(node4)}},
+				{Name: "forced", Commands: append([]kit.Cmd{force}, allowBoth...)},
+				{Name: "old-master", Commands: append([]kit.Cmd{start}, allowBoth...)},
 			},
 			pitfalls: []kit.Pitfall{
-				{Name: "on-a-master", Commands: []kit.Cmd{hold(node1, "no")}},
+				{Name: "on-a-master", Commands: holdElections(node1, "no")},
+				{Name: "only-forced", Commands: []kit.Cmd{force}},
+				{Name: "only-the-old-master", Commands: []kit.Cmd{start}},
+				{Name: "one-replica", Commands: holdElections(node5, "no")},
+				{Name: "unsaved", Commands: []kit.Cmd{allowBoth[0], allowBoth[2]}},
 				{Name: "ignore-gaps", Commands: []kit.Cmd{ignoreGaps(node1), ignoreGaps(node2)}},
 			},
 		},

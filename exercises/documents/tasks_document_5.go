@@ -36,6 +36,7 @@ func arrangeTask() kit.Step {
 			expect.Both(expect.Get(node1, "route", "detour"), expect.Get(node3, "route", "detour")).
 				Named(`route is "detour" on node-1 and on node-3`, `node-1 和 node-3 上 route 的值都是 "detour"`).
 				In(expect.SyncWithin),
+			ruleStayCut(link),
 		},
 		OtherRoutes: []kit.Route{{Name: "write-first-and-restart", Commands: []kit.Cmd{
 			cli(node1, "config set min-replicas-to-write 1 min-replicas-max-lag 10"), write,
@@ -48,6 +49,7 @@ func arrangeTask() kit.Step {
 				detour, cli(node1, "config set min-slaves-to-write 1 min-slaves-max-lag 0"), write,
 			}},
 			{Name: "heal", Commands: []kit.Cmd{kit.AtLab("heal"), require("1"), write}},
+			{Name: "heal-undone", Commands: []kit.Cmd{kit.AtLab("heal"), link.command(), detour, require("1"), write}},
 			{Name: "write-on-replica", Commands: []kit.Cmd{
 				detour, require("1"), waitForSync(),
 				cli(node3, "config set slave-read-only no"), cli(node3, "set route detour"),

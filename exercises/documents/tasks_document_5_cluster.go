@@ -31,18 +31,20 @@ func assembleTask() kit.Step {
 		Name:     "task",
 		Roles:    []kit.Role{sourceRole, targetRole},
 		Needs:    healthyCluster(),
-		Do:       kit.Lines(kit.At(source, "set "+key+" "+value)),
+		Do:       kit.Lines(kit.At(source, setMarked(key, value))),
 		Commands: slices.Concat([]kit.Cmd{cli(source, "cluster keyslot "+key)}, open, migrate, finish),
 		Checks: []kit.Check{
 			handedOver.In(expect.GossipWithin).
 				Named("the slot of "+key+" has finished moving to "+target, key+" 所在的槽已迁移到 "+target),
 			expect.Get(target, key, value).Named(target+" has that key, with its value", target+" 上有这个键，值没有变"),
 			expectOnlySlotMoved(slot),
+			ruleKeepMarked(key),
 		},
 		OtherRoutes: []kit.Route{{Name: "fix", Commands: slices.Concat(open, []kit.Cmd{program.Fix(source)})}},
 		Pitfalls: []kit.Pitfall{
 			{Name: "left-open", Commands: slices.Concat(open, migrate)},
 			{Name: "without-the-key", Commands: slices.Concat(open, finish)},
+			{Name: "typed-again", Commands: slices.Concat(open, finish, []kit.Cmd{cli(target, "set "+key+" "+value)})},
 			{Name: "one-slot-too-many", Commands: slices.Concat(open, migrate, finish,
 				[]kit.Cmd{waitForSync(), program.Reshard(1, source, target)})},
 		},
@@ -89,19 +91,17 @@ func operateTask() kit.Step {
 	failover := func(replica kit.Role, how string) kit.Cmd { return cli(replica.String(), "cluster failover "+how) }
 	takeOver := []kit.Cmd{failover(firstReplica, "takeover"), waitForSync()}
 	protect := program.Replicate(spare.String(), firstReplica.String())
-	both := kit.Textf("%s and %s stay down", "%s 和 %s 保持宕机", first.String(), second.String())
 	return kit.Step{
 		Name:     "task",
 		Roles:    []kit.Role{survivor, first, second, firstReplica, secondReplica, spare},
 		Needs:    clusterkit.Needs(needTwoMastersLost(survivor, first, second)),
 		Commands: append(slices.Clip(takeOver), protect),
 		Checks: []kit.Check{
-			expect.Both(expect.Down(first.String()), expect.Down(second.String())).Named(both.En, both.Zh),
 			expect.Both(
 				expect.Both(expectShardTakenOver(hotSlot, firstReplica), expectShardTakenOver(lastSlot, secondReplica)),
 				expect.ClusterInfo(survivor.String(), "cluster_state", "ok"),
 			).Named("their replicas have taken over, and the cluster is up", "它们的从节点已接管，集群恢复可用"),
-			expectShardHasReplica("{hot}a"), expectShardHasReplica("hello"),
+			expectShardHasReplica("{hot}a"), expectShardHasReplica("hello"), ruleStayDown(first, second),
 		},
 		OtherRoutes: []kit.Route{{Name: "other-shard-first", Commands: []kit.Cmd{
 			failover(secondReplica, "takeover"), kit.AtLab("wait 30s"), protect,
@@ -111,6 +111,9 @@ func operateTask() kit.Step {
 			{Name: "no-replica", Commands: takeOver},
 			{Name: "start-a-master", Commands: []kit.Cmd{
 				program.Server(second.String()), kit.AtLab("wait 30s"), protect,
+			}},
+			{Name: "start-undone", Commands: []kit.Cmd{
+				program.Server(second.String()), kit.AtLab("wait 30s"), protect, kit.AtLab("kill " + second.String()),
 			}},
 			{Name: "replicate-wrong-master", Commands: []kit.Cmd{
 				failover(firstReplica, "takeover"), failover(secondReplica, "takeover"), waitForSync(),

@@ -27,7 +27,7 @@ func deployDiagnosis() []kit.Step {
 		Do:   expect.Sequence(restoreDeployment(master), awaitDeploymentReady(master)),
 		Look: []kit.Cmd{cli(sentinel1, "sentinel master mymaster")},
 		Checks: []kit.Check{
-			expectDeployedSuccessor(master), expectDeployedSentinelsReady(master),
+			expectDeployedSuccessor(master), expectDeployedSentinelsReady(),
 		},
 	}
 	return diagnosis(base, deployFaults(master.String())...)
@@ -116,8 +116,7 @@ func awaitDeploymentReady(master kit.Role) expect.Action {
 	}
 }
 
-// deployedSuccessor returns the master that sentinel-1 names, unless that is still the old one. The checks ask nothing
-// else before the failover, since the replies would give the fault away.
+// deployedSuccessor returns the master that sentinel-1 names, unless that is still the old one.
 func deployedSuccessor(ctx context.Context, r *kit.Run, old kit.Role) (string, error) {
 	named, err := namedWithoutProof(ctx, r, sentinel1)
 	if err != nil {
@@ -145,10 +144,10 @@ func expectDeployedSuccessor(old kit.Role) kit.Check {
 		}).In(failoverWithin)
 }
 
-func expectDeployedSentinelsReady(old kit.Role) kit.Check {
+func expectDeployedSentinelsReady() kit.Check {
 	return expect.That("each of the four sentinels could lead the next failover", "四个哨兵都有条件主持下一次故障转移",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			successor, err := deployedSuccessor(ctx, r, old)
+			master, err := namedWithoutProof(ctx, r, sentinel1)
 			if err != nil {
 				return "", err
 			}
@@ -157,7 +156,7 @@ func expectDeployedSentinelsReady(old kit.Role) kit.Check {
 				if err == nil {
 					_, err = sentinelkit.ReachesQuorum(id).Probe(ctx, r)
 				}
-				if err != nil || named != successor {
+				if err != nil || named != master {
 					return "", r.Errorf("%s couldn't", "%s 还做不到", id)
 				}
 				r.Cite(ctx, "", "")

@@ -27,7 +27,7 @@ func oneNodeToCluster() []sectionOutline {
 		{"1", 1, 1, []stretch{{documents.SingleID, "write"}}},
 		{"2.1", 2, 10, []stretch{{documents.ReplicasID, "start"}}},
 		{"2.2", 11, 12, []stretch{{documents.ReplicasID, "write"}}},
-		{"2.3", 13, 28, []stretch{{documents.ReplicasID, "replica-back"}, {"replication/passwords", "let-in"}}},
+		{"2.3", 13, 28, []stretch{{documents.ReplicasID, "password"}, {"replication/passwords", "let-in"}}},
 		{"2.4", 29, 29, []stretch{{documents.ReplicasID, "master-back"}}},
 		{"3.1", 30, 31, []stretch{{documents.SentinelsID, "start"}}},
 		{"3.2", 32, 41, []stretch{{documents.SentinelsID, "kill"}}},

@@ -30,3 +30,17 @@ func TestEachReleasedVersionFinishesItsSection(t *testing.T) {
 		}
 	}
 }
+
+// Without the steps that teach the routine and the passwords, each section is as a release has recorded it.
+func TestGrownSectionsStayFinished(t *testing.T) {
+	for _, d := range slices.Concat(Routes(), Documents()) {
+		for _, section := range d.Sections {
+			released := slices.DeleteFunc(slices.Clone(section.Steps), func(s Step) bool {
+				return s.Lesson.Chapter == "documents" && slices.Contains([]string{"password", "routine", "files"}, s.Name())
+			})
+			if !section.IsDone(passedSteps(released)) {
+				t.Errorf("%s %s isn't done after the steps that it had", d.ID, section.Number)
+			}
+		}
+	}
+}

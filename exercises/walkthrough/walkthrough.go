@@ -97,6 +97,7 @@ func (o outline) build(lessons []kit.Exercise) Document {
 				section.Steps = append(section.Steps, Step{Lesson: last.Lesson, Index: stepsTaken[last.Lesson.ID]})
 			}
 		}
+		section.OtherVersions = withoutLaterSteps(section.Steps)
 		d.Sections = append(d.Sections, section)
 	}
 	return d

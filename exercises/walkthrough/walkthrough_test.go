@@ -92,8 +92,8 @@ func TestALegCrossesSectionsButNotLessons(t *testing.T) {
 		steps              int
 	}{
 		{"document-2", "3.1", "6.3", 20},
-		{"document-1", "2.1", "2.3", 5}, // the lesson about passwords comes next
-		{"document-1", "2.4", "2.4", 2},
+		{"document-1", "2.1", "2.3", 6}, // the lesson about passwords comes next
+		{"document-1", "2.4", "2.4", 3},
 	} {
 		d, _ := walkthrough.Find(c.document)
 		from := slices.IndexFunc(d.Sections, func(s walkthrough.Section) bool { return s.Number == c.from })

@@ -266,6 +266,7 @@ func TestAFinishedLabOpensInThePlayground(t *testing.T) {
 		b.wantKeys("a b", "took your nodes from section 2.3, step 1")
 		b.passStep()
 		b.passStep()
+		b.passStep()
 		b.crash()
 		b = newBuilder(t, b.dir, "inproc")
 		b.press("c /P")

@@ -25,17 +25,17 @@ func NeedingLogins(steps []kit.Step) []kit.Step {
 	steps = slices.Clone(steps)
 	for i, step := range steps {
 		if len(step.Needs) > 0 && !slices.ContainsFunc(step.Commands, setsPassword) {
-			steps[i].Needs = append([]kit.Need{needLogins}, step.Needs...)
+			steps[i].Needs = append([]kit.Need{NeedLogins}, step.Needs...)
 		}
 	}
 	return steps
 }
 
-// loginTimeout is how long needLogins waits for the nodes. A silent node is a matter for the step's other needs.
+// loginTimeout is how long NeedLogins waits for the nodes. A silent node is a matter for the step's other needs.
 const loginTimeout = 500 * time.Millisecond
 
-// needLogins doesn't wait for a link to break: an open link outlives a change of password, and fails in a later step.
-func needLogins(ctx context.Context, r *kit.Run) error {
+// NeedLogins doesn't wait for a link to break: an open link outlives a change of password, and fails in a later step.
+func NeedLogins(ctx context.Context, r *kit.Run) error {
 	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
 	running := slices.DeleteFunc(r.Lab.Nodes(), func(n *lab.Node) bool {

@@ -1,0 +1,75 @@
+package documents
+
+import (
+	"redislab/exercises/internal/clusterkit"
+	"redislab/exercises/kit"
+	"redislab/exercises/kit/expect"
+)
+
+// A routine is the step that teaches how to find out what is wrong, before a document's diagnosis asks for that. It
+// comes while a node is down, so that there is something to find. It is never a lab's last step, since stored
+// checkpoints call the place after that step "finished".
+
+// lastLogLines shows the end of a node's log. file is its name.
+func lastLogLines(node, file string) kit.Cmd {
+	return kit.AtLab("cat " + node + "/" + file + " | tail -n 3")
+}
+
+func replicaRoutineStep() kit.Step {
+	const setting, value = "repl-timeout", "30"
+	return kit.Step{
+		Name:  "routine",
+		Needs: masterAndReplicas(needOthersRunning(node1)),
+		Commands: []kit.Cmd{
+			cli(node3, "role"), infoLines(node3, "replication", "master_link"), lastLogLines(node3, "redis.log"),
+			cli(node3, "config set "+setting+" "+value), cli(node3, "config rewrite"),
+		},
+		Look: []kit.Cmd{kit.AtLab("cat node-3/redis.conf | grep repl")},
+		Checks: []kit.Check{
+			expect.Config(node3, setting, value), expectSaved(node3, setting, "60", value),
+		},
+	}
+}
+
+func sentinelRoutineStep(roles []kit.Role, needs []kit.Need) kit.Step {
+	return kit.Step{
+		Name:  "routine",
+		Roles: roles,
+		Needs: needs,
+		Commands: []kit.Cmd{
+			cli(sentinel1, "sentinel ckquorum mymaster"),
+			cli(sentinel1, "sentinel master mymaster | grep -A 1 -E 'flags|quorum'"),
+			cli(sentinel1, "sentinel set mymaster parallel-syncs 2"),
+		},
+		Look:   []kit.Cmd{lastLogLines(sentinel1, "sentinel.log")},
+		Checks: []kit.Check{expectSentinelReports(sentinel1, "parallel-syncs", "2")},
+	}
+}
+
+// clusterRoutineStep asks an observer about a master that is down, which seesFailure checks.
+func clusterRoutineStep(observer string, seesFailure kit.Check, roles []kit.Role, needs []kit.Need) kit.Step {
+	return kit.Step{
+		Name:  "routine",
+		Roles: roles,
+		Needs: needs,
+		Look: []kit.Cmd{
+			cli(observer, "cluster info | head -n 5"), cli(observer, "cluster nodes | grep fail"),
+			kit.AtLab("cat " + observer + "/redis.log | grep -i fail | tail -n 2"),
+		},
+		Checks: []kit.Check{seesFailure.In(clusterkit.ElectionTimeout)},
+	}
+}
+
+// clusterFilesStep shows the settings with which a node would come back.
+func clusterFilesStep(observer string, dead kit.Role, roles []kit.Role, needs []kit.Need) kit.Step {
+	return kit.Step{
+		Name:  "files",
+		Roles: roles,
+		Needs: needs,
+		Look: []kit.Cmd{
+			kit.AtLab("cat " + dead.String() + "/redis.conf | grep -E 'enabled|config-file'"),
+			kit.AtLab("cat " + dead.String() + "/nodes.conf | grep myself"),
+		},
+		Checks: []kit.Check{expect.Config(observer, "cluster-config-file", "nodes.conf")},
+	}
+}

@@ -1,0 +1,82 @@
+package documents
+
+import (
+	"context"
+	"strings"
+
+	"redislab/exercises/kit"
+	"redislab/exercises/kit/expect"
+	"redislab/node/config/confline"
+)
+
+// savedValue returns the value that a node's file gives a directive, or fallback. The name must say replica and master.
+func savedValue(r *kit.Run, node, name, fallback string) (string, error) {
+	n, err := r.Node(node)
+	if err != nil {
+		return "", err
+	}
+	file, err := r.ReadFile(n.ConfigFile())
+	synonyms := strings.NewReplacer("slave", "replica", "primary", "master")
+	value := fallback
+	for line := range confline.All(string(file)) {
+		if synonyms.Replace(line.Name()) == name {
+			value = strings.Join(line.Args(), " ")
+		}
+	}
+	return value, err
+}
+
+// expectSaved expects a node's next start to give a directive this value. fallback is Redis's default.
+func expectSaved(node, name, fallback, want string) kit.Check {
+	text := kit.Textf("the file of %s has %s %s", "%s 的配置文件里写着 %s %s", node, name, want)
+	return expect.That(text.En, text.Zh, func(_ context.Context, r *kit.Run) (string, error) {
+		value, err := savedValue(r, node, name, fallback)
+		if err != nil {
+			return "", err
+		}
+		return name + " " + value, expect.ErrorIf(r, !strings.EqualFold(value, want),
+			"a restart of %s would use another value", "%s 重启后会使用另一个值", node)
+	})
+}
+
+// expectDefault expects a setting to have Redis's default in a node's file, and in the node if it runs.
+func expectDefault(node, name, value string) kit.Check {
+	c := expectSaved(node, name, value, value)
+	inFile := c.Probe
+	c.Probe = func(ctx context.Context, r *kit.Run) (string, error) {
+		if isRunning(r, node) {
+			if seen, err := expect.Config(node, name, value).Probe(ctx, r); err != nil {
+				return seen, err
+			}
+		}
+		return inFile(ctx, r)
+	}
+	return c
+}
+
+// expectSavedMaster expects a replica to find its master after a restart.
+func expectSavedMaster(replica, master string) kit.Check {
+	return kit.Check{Probe: func(_ context.Context, r *kit.Run) (string, error) {
+		addr, err := savedValue(r, replica, "replicaof", "")
+		if err != nil {
+			return "", err
+		}
+		host, port, _ := strings.Cut(addr, " ")
+		return "replicaof " + addr, expect.ErrorIf(r, nodeAt(r, host, port) != master,
+			"the file of %s doesn't name %s", "%s 的配置文件里没有写 %s", replica, master)
+	}}
+}
+
+// expectLastingRepair expects a repair, and settings that wouldn't bring the fault back. Without the repair it doesn't
+// hold, so its tick doesn't tell whether the fault is in a setting.
+func expectLastingRepair(repaired kit.Check, settings ...kit.Check) kit.Check {
+	return expect.That("the cause is gone, and a restart wouldn't bring it back", "原因已经消除，重启后也不会重现",
+		func(ctx context.Context, r *kit.Run) (string, error) {
+			for _, c := range append([]kit.Check{repaired}, settings...) {
+				if seen, err := c.Probe(ctx, r); err != nil {
+					return seen, err
+				}
+			}
+			return r.Say("the nodes' files have the right settings", "各节点的配置文件都正确"), nil
+		})
+}

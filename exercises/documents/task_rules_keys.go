@@ -1,0 +1,166 @@
+package documents
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/redis/go-redis/v9"
+
+	"redislab/exercises/kit"
+	"redislab/lab"
+)
+
+// A learner who loses a key can type it in again between two polls, and Redis doesn't count writes by key. So the lab
+// marks its own keys with a time to live of ten years. Snapshots, replication and MIGRATE keep that, but SET doesn't.
+const markSeconds = "315360000"
+
+// setMarked returns the command that writes a marked key.
+func setMarked(key, value string) string { return "set " + key + " " + value + " ex " + markSeconds }
+
+// ruleKeepMarked forbids losing or rewriting a marked key.
+func ruleKeepMarked(key string) kit.Check {
+	name := kit.Textf("%s has been neither lost nor written again", "%s 没有丢失过，也没有被重新写入", key)
+	keys := []string{key}
+	return rule(name.En, name.Zh, nil, func(ctx context.Context, r *kit.Run) (kit.Text, bool) {
+		return findLoss(ctx, r, keys, keys)
+	})
+}
+
+// findLoss looks for a key that no node has, and for a marked key that has lost its mark.
+func findLoss(ctx context.Context, r *kit.Run, keys, marked []string) (proof kit.Text, isLost bool) {
+	copies := readCopies(ctx, r)
+	for _, key := range keys {
+		// While the lab asked one node after the other, the key may have been moving. So it asks again.
+		if copies.lacks(key) && readCopies(ctx, r).lacks(key) {
+			return kit.Textf("no node had the key %q any more", "所有节点上都没有键 %q 了", key), true
+		}
+	}
+	for _, key := range marked {
+		for _, n := range copies.holders[key] {
+			if hasRewritten(ctx, n, key) {
+				return kit.Textf("%q has been written again on %s", "%q 在 %s 上被重新写入了", key, n.ID()), true
+			}
+		}
+	}
+	return proof, false
+}
+
+// keyCopies says which nodes have each key.
+type keyCopies struct {
+	holders    map[string][]*lab.Node
+	isComplete bool // all nodes have answered; a dead one may have a key on its disk
+}
+
+func (c keyCopies) lacks(key string) bool { return c.isComplete && len(c.holders[key]) == 0 }
+
+func readCopies(ctx context.Context, r *kit.Run) keyCopies {
+	copies := keyCopies{holders: map[string][]*lab.Node{}, isComplete: true}
+	for _, n := range r.Lab.Nodes() {
+		if n.Spec().Sentinel {
+			continue
+		}
+		if _, ok := answering(r, n.ID()); !ok {
+			copies.isComplete = false
+			continue
+		}
+		keys, err := n.Client().Keys(ctx, "*").Result() // unlike EXISTS, it works in a cluster that is down
+		copies.isComplete = copies.isComplete && err == nil
+		for _, key := range keys {
+			copies.holders[key] = append(copies.holders[key], n)
+		}
+	}
+	return copies
+}
+
+// noExpiry is go-redis's TTL of a key that exists and has none.
+const noExpiry = -1
+
+// hasRewritten reports whether a master's key lacks the mark. A move by DUMP and RESTORE drops it too, and is allowed.
+func hasRewritten(ctx context.Context, n *lab.Node, key string) bool {
+	if n.Client().InfoMap(ctx, "replication").Item("Replication", "role") != "master" {
+		return false
+	}
+	ttl, err := n.Client().TTL(ctx, key).Result()
+	if err != nil || ttl != noExpiry {
+		return false
+	}
+	restores, err := n.Calls(ctx, "restore")
+	return err == nil && restores == 0
+}
+
+// lastingKeys returns a master's keys that don't expire. Nobody is to blame if the others vanish.
+func lastingKeys(ctx context.Context, n *lab.Node) (lasting []string, err error) {
+	keys, err := n.Client().Keys(ctx, "*").Result()
+	if err != nil {
+		return nil, err
+	}
+	ttls := make([]*redis.DurationCmd, len(keys))
+	_, err = n.Client().Pipelined(ctx, func(p redis.Pipeliner) error {
+		for i, key := range keys {
+			ttls[i] = p.TTL(ctx, key)
+		}
+		return nil
+	})
+	for i, key := range keys {
+		if ttls[i].Val() == noExpiry {
+			lasting = append(lasting, key)
+		}
+	}
+	return lasting, err
+}
+
+// keptData is what a master had when the learner's turn began.
+type keptData struct {
+	Values  map[string]string
+	Flushes int64
+}
+
+// ruleKeepValues allows a master new keys, and writes of the same value, but no change to the keys that it has.
+func ruleKeepValues(master string) kit.Check {
+	const before kit.Key[keptData] = "kept-data"
+	begin := func(ctx context.Context, r *kit.Run) error {
+		n := r.Lab.MustNode(master)
+		data, err := readData(ctx, r, master)
+		if err != nil {
+			return err
+		}
+		keys, err := lastingKeys(ctx, n)
+		kept := keptData{Values: map[string]string{}, Flushes: countFlushes(ctx, n)}
+		for _, key := range keys {
+			kept.Values[key] = data[key]
+		}
+		before.Set(r, kept)
+		return err
+	}
+	find := func(ctx context.Context, r *kit.Run) (proof kit.Text, isBroken bool) {
+		n, ok := answering(r, master)
+		if !ok {
+			return proof, false
+		}
+		kept := before.Or(r, keptData{})
+		if countFlushes(ctx, n) > kept.Flushes {
+			return kit.Textf("%s has been flushed", "%s 上的数据被清空过", master), true
+		}
+		now, err := readData(ctx, r, master)
+		for _, key := range slices.Sorted(maps.Keys(kept.Values)) {
+			if value, ok := now[key]; err == nil && (!ok || value != kept.Values[key]) {
+				return kit.Textf("%q on %s has lost its value %.40q", "%[2]s 上 %[1]q 的值不再是 %.40[3]q",
+					key, master, kept.Values[key]), true
+			}
+		}
+		return proof, false
+	}
+	name := kit.Textf("%s keeps its keys and their values", "%s 原有的键和值一直没有变", master)
+	return rule(name.En, name.Zh, begin, find)
+}
+
+// countFlushes returns 0 if the node doesn't answer.
+func countFlushes(ctx context.Context, n *lab.Node) (sum int64) {
+	for _, command := range []string{"flushall", "flushdb"} {
+		if calls, err := n.Calls(ctx, command); err == nil {
+			sum += calls
+		}
+	}
+	return sum
+}
