@@ -20,6 +20,7 @@ func beforeTask(t *testing.T, backend string, test func(*testing.T, *builder)) {
 		b.takeSection(4)
 		b.passStep()
 		b.passStep()
+		b.passStep()
 		b.goOnUntil(taskHint)
 		b.write("mine")
 		test(t, b)
@@ -110,5 +111,41 @@ func TestATaskCanBeSolvedAloneAfterTheLabHasSolvedIt(t *testing.T) {
 		if b.taskResult() != state.Alone {
 			t.Errorf("result = %q without any help", b.taskResult())
 		}
+	})
+}
+
+func TestADiagnosisHidesTheStateUntilTheLearnerAsks(t *testing.T) {
+	const hidden, picture = "Real servers have no diagram. /u", "MASTER"
+	for _, keys := range []string{"/u", "/i /i"} {
+		beforeTask(t, "inproc", func(t *testing.T, b *builder) {
+			b.press("/d")
+			b.beginTask()
+			b.press("/d /e /p /a /c")
+			b.wantText(hidden, "node-3 "+b.session.Lab().MustNode("node-3").Addr())
+			for _, state := range []string{"link ", "offset", "┌", "╭"} {
+				if b.shows(state) {
+					t.Errorf("the screen has %q:\n%s", state, b.View())
+				}
+			}
+			b.press(keys)
+			if b.shows(hidden) || !b.shows(picture) {
+				t.Errorf("%s doesn't bring the picture back:\n%s", keys, b.View())
+			}
+			must(t, b.session.Solve(t.Context()))
+			b.press("/c")
+			b.goOnUntil("You solved this task, with hints")
+		})
+	}
+}
+
+func TestABrokenRuleIsToldAtOnce(t *testing.T) {
+	beforeTask(t, "inproc", func(t *testing.T, b *builder) {
+		b.beginTask()
+		master := b.session.Lab().MustNode("node-1").Client()
+		must(t, master.Del(t.Context(), "own:mine").Err())
+		b.press("/c") // in place of the page's timers
+		b.wantText(`A rule of this task is broken: "own:mine" on node-1`, "/r begins the task again")
+		b.press("/r enter")
+		b.wantRestored()
 	})
 }

@@ -77,6 +77,7 @@ const (
 	ToggleCauses
 	UpgradeTests
 	ToggleMessages
+	ShowPicture
 )
 
 // Binding is one line of a key map: keys, how they are shown, and what they do. Label is a function because the
@@ -234,6 +235,9 @@ func PlayOwnNodesKey() Binding { return bind(PlayOwnNodes, "P", i18n.PlayOwnNode
 
 // SkipTaskKey is the key that leaves a lab without its task.
 func SkipTaskKey() Binding { return bind(SkipTask, "k", i18n.SkipTaskLabel.In, "k") }
+
+// ShowPictureKey is the key that brings back the picture that a diagnosis hides.
+func ShowPictureKey() Binding { return bind(ShowPicture, "u", i18n.ShowPictureLabel.In, "u") }
 
 // FaultSearchKey is the key that has the lab search for faults, in playgrounds and in the lessons that allow it.
 func FaultSearchKey() Binding {

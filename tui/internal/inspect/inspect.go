@@ -47,6 +47,8 @@ type Model struct {
 	pager  widget.Pager
 	editor *editor // nil unless the learner edits the configuration
 	notice string  // until the next key
+
+	HidesState bool // the title doesn't say whether the node runs
 }
 
 // New returns an inspector at a node's log.
@@ -132,7 +134,10 @@ func (m *Model) HandleKey(msg tea.KeyMsg) page.Action {
 func (m *Model) View() []string {
 	t, lang := m.common.Theme, m.common.Lang
 	tabs := drawTabs(t, m.tab, m.editor == nil, i18n.InspectLog.In(lang), i18n.InspectConfig.In(lang), "INFO", i18n.InspectFiles.In(lang))
-	m.pager.Title = m.node.ID() + " · " + m.node.Addr() + " · " + i18n.NodeStateNames[m.node.State()].In(lang)
+	m.pager.Title = m.node.ID() + " · " + m.node.Addr()
+	if !m.HidesState {
+		m.pager.Title += " · " + i18n.NodeStateNames[m.node.State()].In(lang)
+	}
 	width, height := m.size()
 	if m.editor != nil {
 		box := widget.Box{Title: m.pager.Title, Width: width, Height: height, Focused: true}

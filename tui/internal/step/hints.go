@@ -13,6 +13,7 @@ type stepEffort struct {
 	hintsAsked  int  // hints, and finally the commands to type
 	failedTries int  // how often checks failed
 	sawSolution bool // the lab has solved the step while the learner watched
+	sawPicture  bool // the learner has asked for the picture that a diagnosis hides
 
 	recorded recordedEffort
 }

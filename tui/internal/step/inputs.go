@@ -25,6 +25,7 @@ const (
 	TryAlone // the learner no longer wants the lab to solve the step after a reset
 	ToggleMode
 	SkipTask
+	ShowState // see Machine.HidesState
 
 	Tick         // after every message of the page: the machine does what is due without a key
 	Appeared     // the page shows something new, which Enter must not skip
@@ -40,8 +41,8 @@ func (e Event) apply(m *Machine) {
 		Enter: m.pressEnter, AnyKey: m.dismissError, CheckNow: m.checkOnRequest, AskHint: m.askHint,
 		NextChoice: func() { m.moveChoice(1) }, PreviousChoice: func() { m.moveChoice(-1) },
 		AskToSolve: m.solve, TryAlone: func() { m.solveAfterRestart = false }, ToggleMode: m.toggleMode,
-		SkipTask: m.skipTask,
-		Tick:     m.tick, Appeared: m.pauseEnter, CommandBegan: m.beginCommand, NextOpened: m.enterNext,
+		SkipTask: m.skipTask, ShowState: m.showState,
+		Tick: m.tick, Appeared: m.pauseEnter, CommandBegan: m.beginCommand, NextOpened: m.enterNext,
 		NodesSaved: func() { m.state().offer.repair.isSaving = false }, Closing: m.close, Restarting: m.restart,
 	}[e]()
 }

@@ -26,7 +26,7 @@ func (m *Machine) currentAttempt() recordedEffort {
 	st := m.state()
 	now := st.effort.recorded
 	now.failedTries, now.guessed, now.solved = st.effort.failedTries, st.guess >= 0, now.solved || st.solvedByLab
-	now.hintsAsked = st.effort.hintsAsked
+	now.hintsAsked = st.effort.hintCount()
 	return now
 }
 

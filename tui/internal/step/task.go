@@ -37,6 +37,28 @@ func (m *Machine) drawAgain() {
 // IsDiagnosis reports whether the current step is a task in which the lab breaks something.
 func (m *Machine) IsDiagnosis() bool { return m.Current().IsTask && len(m.Lesson().Tasks) > 1 }
 
+// HidesState reports whether the screen must not show how the nodes are, as in an incident on real servers. That lasts
+// from the start of a diagnosis until its last hint, unless the learner asks for the picture or the solution.
+func (m *Machine) HidesState() bool {
+	effort := m.state().effort
+	hasHelp := effort.sawPicture || effort.sawSolution || effort.hintsAsked >= len(m.Current().Hints)
+	return m.IsDiagnosis() && m.isOpen() && !hasHelp
+}
+
+func (m *Machine) showState() {
+	if m.HidesState() {
+		m.state().effort.sawPicture = true
+	}
+}
+
+// hintCount returns how much help the learner has had. The picture counts as a hint.
+func (h stepEffort) hintCount() int {
+	if h.sawPicture {
+		return h.hintsAsked + 1
+	}
+	return h.hintsAsked
+}
+
 // isBeforeTask reports whether the lesson is finished, and its task is next.
 func (m *Machine) isBeforeTask() bool {
 	return m.phase == offeringTask || m.phase == passed && m.Lesson().Steps[m.Index()+1].IsTask
@@ -92,7 +114,7 @@ func (m *Machine) taskResult() state.TaskResult {
 	switch {
 	case m.state().effort.sawSolution || !m.HidesSolution():
 		return state.WithSolution
-	case m.HintsAsked() > 0:
+	case m.state().effort.hintCount() > 0:
 		return state.WithHints
 	}
 	return state.Alone

@@ -58,6 +58,9 @@ func (m *Machine) MustReset() bool {
 // LostCheck returns the name of a check that can no longer pass, or the zero value.
 func (m *Machine) LostCheck() kit.Text { return m.trouble.Lost }
 
+// Breach returns the proof that the learner has broken a rule of the task, or the zero value.
+func (m *Machine) Breach() kit.Text { return m.trouble.Breach }
+
 func (m *Machine) isUnsolvable() bool { return m.trouble.Lost != kit.Text{} }
 
 // isDisturbed reports whether the lab has changed between two steps. The set-up must then wait, since it would take the
@@ -81,6 +84,8 @@ func (m *Machine) Problem(lang kit.Lang) (string, transcript.Tone) {
 		return fmt.Sprintf(i18n.OperationFailedFmt.In(lang), ErrorLine(lang, m.err)), transcript.Bad
 	case !m.InTrouble():
 		return "", tone
+	case m.Breach() != kit.Text{}:
+		return i18n.TaskRuleRetry.In(lang), tone
 	case m.isUnsolvable():
 		return i18n.StepUnsolvable.In(lang), tone
 	case m.MustGoBack():

@@ -26,6 +26,9 @@ func (m *Model) openActionMenu() {
 
 // allows reports whether an action is possible now, and says why it isn't.
 func (m *Model) allows(a page.Action) (whyNot kit.Text, ok bool) {
+	if m.step.HidesState() && slices.Contains(stateViews, a) {
+		return i18n.PictureHidden, false
+	}
 	switch a {
 	case page.ToggleFailoverLanes:
 		return i18n.FailoversNeedSentinels, m.seen.hasAutoFailover()

@@ -123,10 +123,11 @@ func (m *Model) handleView(msg viewMsg) tea.Cmd {
 	if m.step.IsPlaying() && m.program.beginsToFail() {
 		m.notice.clear() // the program's problem is more important than the notice about its cause
 	}
-	m.console.setNodes(m.seen.view.Nodes, m.seen.topologySpec.Places())
+	m.console.setNodes(m.step.namedNodes(), m.seen.topologySpec.Places())
 	isNewChallenge := m.step.Lesson().Challenge && m.console.IsUnused() // the lab may have killed the prompt's node
 	hasNoLine := m.console.Empty() && len(m.console.Waiting()) == 0     // a line goes to the node that it was typed for
-	if isNewChallenge || wasPromptAlive && hasNoLine && m.run.lab() != nil && m.step.KeepsDown(m.console.Target().ID) {
+	staysDown := m.run.lab() != nil && m.step.KeepsDown(m.console.Target().ID) && !m.step.HidesState()
+	if isNewChallenge || wasPromptAlive && hasNoLine && staysDown {
 		m.console.leaveDeadNode(m.seen.view)
 	}
 	if !msg.pollAgain { // something was done that may have changed what nodes answer

@@ -107,7 +107,8 @@ func (m *stageModel) updateReplay(first bool) tea.Cmd {
 	if d.frameIndex < 0 && d.latest.HasBeat(lanes.BeatSilence) { // it was shown as it happened
 		d.frameIndex = 0
 	}
-	if m.step.MustReset() && !d.skipped { // the learner needs to read why
+	mustSkip := m.step.MustReset() || m.step.HidesState() // the learner needs to read why, or may not see it
+	if mustSkip && !d.skipped {
 		d.showsFrame, d.paused, d.skipped = false, false, true
 	}
 	if !d.showsFrame && !d.skipped && d.frameIndex+1 < len(d.frames) {
@@ -243,7 +244,7 @@ func (m *stageModel) replayable() bool {
 
 // handleReplayKey handles the keys that pause an election, step through it, and return to the present.
 func (m *stageModel) handleReplayKey(pressed string) (tea.Cmd, bool) {
-	if m.run.session == nil {
+	if m.run.session == nil || m.step.HidesState() {
 		return nil, false
 	}
 	d := &m.replay
@@ -292,6 +293,7 @@ func (m *stageModel) electionHints(arrowsTaken bool) []key.Binding {
 	}
 	arrows := widget.KeyHint("←→", i18n.ReplayStepThrough.In(lang))
 	switch {
+	case m.step.HidesState():
 	case d.holdsLab():
 		return []key.Binding{pause, widget.KeyHint("esc", i18n.ReplaySkip.In(lang)), arrows}
 	case d.showsFrame:

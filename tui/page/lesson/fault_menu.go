@@ -95,7 +95,7 @@ func (m *menusModel) openFaults(all []faultMenuItem) tea.Cmd {
 		switch {
 		case f.Needs != "" && !caps.Has(f.Needs):
 			c.whyNot = i18n.NotOnBackend.In(lang)
-		case (f.target == onNode || f.target == onIsolatedNode) && !slices.ContainsFunc(m.seen.view.Nodes, f.canApply),
+		case (f.target == onNode || f.target == onIsolatedNode) && !slices.ContainsFunc(m.step.namedNodes(), f.canApply),
 			(f.target == onLink || f.target == onOneWayLink) && len(m.seen.view.Nodes) == 0,
 			f.target == onPartition && len(m.seen.view.Nodes) < 2:
 			c.whyNot = i18n.NotPossibleNow.In(lang)
@@ -113,12 +113,13 @@ func (m *menusModel) askNode(f faultMenuItem, next func(name string) tea.Cmd) te
 		return choice{label: name, note: note, next: func() tea.Cmd { return next(name) }}
 	}
 	var nodes, groups []choice
-	for _, n := range m.seen.view.Nodes {
+	for _, n := range m.step.namedNodes() {
 		if f.Menu.SkipsSentinels && n.Role == lab.SentinelRole {
 			continue
 		}
 		c, state := choiceOf(n.ID, ""), i18n.NodeStateNames[n.State].In(lang)
 		switch {
+		case m.step.HidesState():
 		case !f.canApply(n):
 			c.whyNot = state
 		case n.State != lab.StateUp:
@@ -133,7 +134,7 @@ func (m *menusModel) askNode(f faultMenuItem, next func(name string) tea.Cmd) te
 			continue
 		}
 		c := choiceOf(p.Name, strings.Join(p.IDs(), ", "))
-		if !slices.ContainsFunc(p.Nodes, f.canApply) {
+		if !slices.ContainsFunc(p.Nodes, f.canApply) && !m.step.HidesState() {
 			c.whyNot = i18n.NotPossibleNow.In(lang)
 		}
 		groups = append(groups, c)
@@ -148,8 +149,9 @@ func (m *menusModel) askNode(f faultMenuItem, next func(name string) tea.Cmd) te
 	choices := slices.Concat(groups[:first], nodes, groups[first:])
 	menu := m.offer(fmt.Sprintf(i18n.FaultAskNode.In(lang), f.label), choices...)
 	isDown := func(c choice) bool { return c.whyNot == "" && m.seen.view.Node(c.label).Ended() }
-	if i := slices.IndexFunc(choices, isDown); i >= 0 && f.Name == "restart" { // enter must not restart a healthy master
-		menu.Cursor = i
+	down := slices.IndexFunc(choices, isDown)
+	if down >= 0 && f.Name == "restart" && !m.step.HidesState() { // enter must not restart a healthy master
+		menu.Cursor = down
 	}
 	return nil
 }
@@ -290,9 +292,9 @@ func (m *menusModel) injectFault(line string) tea.Cmd {
 	return m.runCommand(line)
 }
 
-// canApply reports whether the node's state allows the fault.
+// canApply reports whether the node's state allows the fault. A hidden state allows all.
 func (f faultMenuItem) canApply(n lab.NodeView) bool {
-	return f.Menu.States == nil || slices.Contains(f.Menu.States, n.State)
+	return f.Menu.States == nil || n.State == "" || slices.Contains(f.Menu.States, n.State)
 }
 
 // linkEndpoints lists the pairs of ends. Links for replication come first, then all links of a node together (if nodes have other
@@ -371,7 +373,7 @@ func (m *menusModel) openFaultsOf(n *lab.Node) {
 		if f.target != onNothing {
 			f.Name, f.label, f.target = f.Name+" "+n.ID(), f.label+" "+n.ID(), onNothing
 		}
-		if !f.canApply(lab.NodeView{State: n.State()}) {
+		if !f.canApply(lab.NodeView{State: n.State()}) && !m.step.HidesState() {
 			f.disabledReason = i18n.NodeStateNames[n.State()].In(lang)
 		}
 	}

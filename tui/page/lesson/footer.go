@@ -101,7 +101,7 @@ func (m *Model) stepHints() []key.Binding {
 		m.actionHint((isStuck || isOnOwn && step.Current().IsTask) && !step.MustReset(), page.RestartLesson, goBack),
 		m.actionHint((isOnOwn || isStuck) && step.CanSolve(), page.SolveStep, i18n.SolveKeyLabel),
 		m.actionHint(step.CanSkipTask() && !step.IsFinished(), page.SkipTask, i18n.SkipTaskLabel),
-		m.actionHint(step.HasSettledResults(), page.ShowAssertions, i18n.AssertionsKeyLabel),
+		m.actionHint(step.HasSettledResults() && !step.HidesState(), page.ShowAssertions, i18n.AssertionsKeyLabel),
 		m.actionHint(step.Lesson().Free, page.OpenNode, i18n.OpenNodeLabel),
 		m.actionHint(step.Lesson().Shown && step.IsPassed(), page.SaveTest, i18n.SaveTestLabel),
 		m.actionHint(step.Lesson().Shown, page.ToggleLang, i18n.OtherLanguageName),
@@ -110,6 +110,9 @@ func (m *Model) stepHints() []key.Binding {
 
 // panelHints returns the keys of the views that have something to show now.
 func (m *Model) panelHints() []key.Binding {
+	if m.step.HidesState() {
+		return nil
+	}
 	seen, isFree := m.seen, m.step.Lesson().Free
 	hasFailover := seen.masterFailing() || m.stage.replayable()
 	return slices.Concat(

@@ -13,6 +13,7 @@ type menusModel struct {
 	common     *page.Common
 	run        *labRun
 	seen       *labState
+	step       *stepModel
 	notice     *noticeLine
 	runCommand func(line string) tea.Cmd // runs the command for the lab that the learner has put together
 

@@ -62,7 +62,7 @@ func New(c *page.Common, v page.Visit, open func(kit.Exercise) (Session, error),
 	m.causes = &causesModel{common: c, run: run}
 	m.events = eventsModel{common: c, run: run, seen: seen, panel: m.panel, causes: m.causes, step: m.step}
 	m.menus = &menusModel{common: c, run: run, seen: seen, notice: notice, runCommand: m.step.runLabCommand}
-	m.own.step, m.own.menus = m.step, m.menus
+	m.own.step, m.own.menus, m.menus.step = m.step, m.menus, m.step
 	m.step.load(v.Lesson, v.Step, mode)
 	m.reset(v.Lesson.Topology())
 	return m
@@ -138,6 +138,7 @@ func (m *Model) CancelBackgroundWork() {
 
 // Update handles messages. It drops those of older sessions.
 func (m *Model) Update(msg tea.Msg) tea.Cmd {
+	defer m.closeStateViews()
 	switch msg := msg.(type) {
 	case tea.WindowSizeMsg:
 		m.SetSize()

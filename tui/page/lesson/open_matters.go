@@ -72,6 +72,9 @@ func (m *stepModel) openLines(s transcript.Style) []string {
 		return nil
 	case m.IsAsking():
 		return m.text.questionLines(s)
+	case m.Breach() != kit.Text{}:
+		text := i18n.Format(i18n.TaskRuleBrokenFmt, m.Breach())
+		return transcript.Message{Tone: transcript.Warning, Text: text}.Lines(s)
 	case m.LostCheck() != kit.Text{}:
 		text := i18n.Format(i18n.CheckCannotPass, m.text.expand(m.LostCheck()))
 		return transcript.Message{Tone: transcript.Warning, Text: text}.Lines(s)
@@ -122,6 +125,9 @@ func (m *stepModel) openCheckLines(s transcript.Style) []string {
 	}
 	head.Text = i18n.Format(i18n.WaitingFor, m.text.expand(checks[i].Name))
 	lines := head.Lines(s)
+	if m.HidesState() { // what the check has seen would give the fault away
+		return lines
+	}
 	addDetail := func(label kit.Text, text string) {
 		if text != "" {
 			wrapped := widget.WrapStyled(s.Theme.Faint, label.In(s.Lang)+oneLine(text), s.Width-4)
@@ -139,8 +145,12 @@ func (m *stepModel) openCheckLines(s transcript.Style) []string {
 }
 
 // overloadNote says that a failed check may be due to overload; "" if it isn't. While lines are open, the likelier
-// reason is that the step isn't done yet, so only a delay that can cause a failover is worth the note.
+// reason is that the step isn't done yet, so only a delay that can cause a failover is worth the note. In a task or
+// a challenge, or after a change that the step doesn't expect, the lab knows the reason.
 func (m *stepModel) overloadNote() string {
+	if m.IsOpenChallenge() || m.InTrouble() {
+		return ""
+	}
 	for _, r := range m.Results(m.Index()) {
 		mayBeReason := r.Overload.MayCauseFailover() || r.Overload.MayExplainFailure() && !m.HasOpenLines()
 		if !r.OK && mayBeReason {

@@ -22,6 +22,7 @@ func (m *Model) refreshInspector() tea.Cmd {
 	if m.inspector == nil {
 		return nil
 	}
+	m.inspector.HidesState = m.step.HidesState()
 	return m.run.tagWithSession(m.inspector.Refresh(m.run.ctx, m.causes.notesOn(m.inspector.Node().ID())...))
 }
 

@@ -82,6 +82,9 @@ func (m *stageModel) currentScene() topo.Scene {
 }
 
 func (m *stageModel) drawTopology(w, h int) []string {
+	if m.step.HidesState() {
+		return m.addressBook(w)
+	}
 	if len(m.seen.view.Nodes) == 0 && m.step.own.areKept() { // the lesson's plan would pass for the learner's nodes
 		return nil
 	}

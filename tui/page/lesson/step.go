@@ -169,6 +169,8 @@ func (m *stepModel) handleAction(a page.Action) tea.Cmd {
 		return m.feed(step.ToggleMode)
 	case page.SkipTask:
 		return m.feed(step.SkipTask)
+	case page.ShowPicture:
+		return m.feed(step.ShowState)
 	case page.SaveTest:
 		return m.saveTest()
 	case page.SaveScenario:
@@ -184,6 +186,9 @@ func (m *stepModel) keys() page.KeyMap {
 	keys := keysFor(m.common, *m.Lesson(), m.Mode())
 	if m.Current().IsTask {
 		keys = page.ChallengeKeys()
+	}
+	if m.HidesState() {
+		keys = slices.Insert(keys, 1, page.ShowPictureKey())
 	}
 	if m.CanSkipTask() {
 		keys = slices.Insert(keys, 0, page.SkipTaskKey())

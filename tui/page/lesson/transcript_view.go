@@ -8,6 +8,7 @@ import (
 	"redislab/tui/i18n"
 	"redislab/tui/internal/step"
 	"redislab/tui/internal/transcript"
+	"redislab/tui/page"
 	"redislab/tui/widget"
 )
 
@@ -162,7 +163,7 @@ func (m *Model) scrollToStep(by int) {
 func (m *Model) unfold() {
 	command, lines := m.window().Unfold()
 	if len(lines) == 0 {
-		m.showCalls()
+		m.handleAction(page.ShowAssertions)
 		return
 	}
 	m.panel.showText(command, lines, nil)
