@@ -14,9 +14,9 @@ import (
 
 var onlyLooksOrWaits = regexp.MustCompile(`^(wait|GET|STRLEN|ACL DRYRUN|CLUSTER (MYID|GETKEYSINSLOT)|` +
 	`SENTINEL GET-MASTER-ADDR-BY-NAME)( |$)|` +
-	`^(redis-cli (-c )?-p \S+ )?(cat|get|config get|info|ping|select|zrangebyscore|` +
+	`^(redis-cli (-c )?-p \S+ )?(cat|get|config get|info|ping|role|select|zrangebyscore|` +
 	`cluster (info|keyslot|countkeysinslot)|` +
-	`sentinel (replicas|ckquorum|get-master-addr-by-name))( |$)`)
+	`sentinel (master|replicas|ckquorum|get-master-addr-by-name))( |$)`)
 
 // Why a command may be missing.
 const (

@@ -117,8 +117,9 @@ func passwordStep() kit.Step {
 		})
 	linked := []kit.Need{replkit.NeedLogins, needOneMaster(node1, 0), copiesNode1(node2), copiesNode1(node3)}
 	return kit.Step{
-		Name:  "password",
-		Needs: []kit.Need{expect.NoFaults, expect.Running(threeNodes()...), unlessPasswordsAreSet(linked)},
+		Name:       "password",
+		ResumeNeed: needOpenMaster,
+		Needs:      []kit.Need{expect.NoFaults, expect.Running(threeNodes()...), unlessPasswordsAreSet(linked)},
 		Commands: []kit.Cmd{
 			cli(node1, "config set requirepass secret"),
 			cli(node3, "config set masterauth secret"),
@@ -138,6 +139,15 @@ func passwordStep() kit.Step {
 				Named("node-2 and node-3 replicate node-1", "node-2 和 node-3 都在复制 node-1"),
 		},
 	}
+}
+
+// needOpenMaster is for restored nodes: the lab's connections from before the password are gone, and new ones fail.
+func needOpenMaster(ctx context.Context, r *kit.Run) error {
+	if !isRunning(r, node1) || expect.Holds(ctx, r, expect.Config(node1, "requirepass", "")) {
+		return nil
+	}
+	return kit.Unmetf("node-1 still asks for a password", "node-1 仍然要求密码").
+		RepairedBy(cli(node1, `-a secret config set requirepass ""`))
 }
 
 // unlessPasswordsAreSet suspends needs while the passwords of passwordStep keep a replica or the lab out.
