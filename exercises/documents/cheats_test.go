@@ -257,6 +257,9 @@ func (c cheater) breakAndUndo(rule string, solution []kit.Cmd) []kit.Cmd {
 		set := "config set replica-priority "
 		kill := solution[len(solution)-1:]
 		return slices.Concat(at("{val:wanted}", set+"1"), kill, at("lab", "wait 8s"), at("{val:wanted}", set+"100"))
+	case has("keep running"):
+		away := bounce("kill", "restart", "{val:favourite}")
+		return slices.Concat(away[:1], solution[len(solution)-1:], at("lab", "wait 20s"), away[1:])
 	case has("against the priorities"):
 		failOver := slices.Concat(at("lab", "wait 8s"), c.failOver(), at("lab", "wait 8s"))
 		away := bounce("kill", "restart", "{val:rival-replica}")

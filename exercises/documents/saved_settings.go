@@ -2,6 +2,7 @@ package documents
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"redislab/exercises/kit"
@@ -72,7 +73,7 @@ func expectSavedMaster(replica, master string) kit.Check {
 func expectLastingRepair(repaired kit.Check, settings ...kit.Check) kit.Check {
 	return expect.That("the cause is gone, and a restart wouldn't bring it back", "原因已经消除，重启后也不会重现",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			for _, c := range append([]kit.Check{repaired}, settings...) {
+			for _, c := range append(slices.Clip(settings), repaired) {
 				if seen, err := c.Probe(ctx, r); err != nil {
 					return seen, err
 				}

@@ -31,10 +31,14 @@ func rule(en, zh string, begin expect.Action, find findBreach) kit.Check {
 		return isFound
 	}
 	c := expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
-		if look(ctx, r) {
+		// No single reply proves that something has never happened, so these calls stay out of the check's trace.
+		untraced, cancel := context.WithCancel(context.Background())
+		defer cancel()
+		defer context.AfterFunc(ctx, cancel)()
+		if look(untraced, r) {
 			return "", r.Errorf("%s", "%s", breach.Or(r, kit.Text{}))
 		}
-		return r.Say("the rule was kept", "没有违反规则"), nil
+		return r.Say("no breach since the task began", "任务开始以来没有发现违规"), nil
 	})
 	c.Begin = expect.Sequence(begin, func(_ context.Context, r *kit.Run) error {
 		breach.Set(r, kit.Text{})
@@ -116,12 +120,26 @@ func eventRule(name kit.Text, proofIn func(*kit.Run, lab.Event) (proof kit.Text,
 	return c
 }
 
+func endsNode(e lab.Event) bool {
+	return slices.Contains([]string{lab.EventKilled, lab.EventStopped, lab.EventExited}, e.Kind)
+}
+
+// ruleKeepRunning forbids deciding an election by taking a candidate away.
+func ruleKeepRunning(a, b kit.Role) kit.Check {
+	name := kit.Textf("%s and %s keep running", "%s 和 %s 一直在运行", a.String(), b.String())
+	return eventRule(name, func(r *kit.Run, e lab.Event) (kit.Text, bool) {
+		if !endsNode(e) && e.Kind != lab.EventPaused || e.Node != a.In(r) && e.Node != b.In(r) {
+			return kit.Text{}, false
+		}
+		return kit.Textf("%s has been ended or frozen", "%s 被结束或冻结过", e.Node), true
+	})
+}
+
 // ruleEndNoOther forbids ending any node but the master of a key, or the learner could just try them all.
 func ruleEndNoOther(master kit.Role, key string) kit.Check {
-	endings := []string{lab.EventKilled, lab.EventStopped, lab.EventExited}
 	name := kit.T("no other node has been killed or stopped", "没有杀死或停止其他节点")
 	return eventRule(name, func(r *kit.Run, e lab.Event) (kit.Text, bool) {
-		if !slices.Contains(endings, e.Kind) || e.Node == master.In(r) {
+		if !endsNode(e) || e.Node == master.In(r) {
 			return kit.Text{}, false
 		}
 		return kit.Textf("%s has ended, but it wasn't the master of %s", "%s 已结束，但它不是 %s 原来的主节点", e.Node, key), true

@@ -83,17 +83,18 @@ func chosenReplicaTask() kit.Step {
 			expect.Down(old),
 			expectPromotedInPlaceOf(master, wanted),
 			expect.Follows(loser, winner).In(failoverWithin),
-			ruleKeepPriorities(wanted, favourite),
+			ruleKeepPriorities(wanted, favourite), ruleKeepRunning(wanted, favourite),
 		},
-		OtherRoutes: []kit.Route{
-			{Name: "filtered", Commands: []kit.Cmd{kit.AtLab("stop " + loser), kill, failover, program.Server(loser)}},
-		},
+		OtherRoutes: []kit.Route{{Name: "slow-link", Commands: []kit.Cmd{
+			kit.AtLab("delay " + old + " " + loser + " 50s"), kit.At(old, "incr visits"), kit.AtLab("wait 1s"), kill,
+			failover, kit.AtLab("heal"),
+		}}},
 		Pitfalls: []kit.Pitfall{
 			{Name: "only-kill", Commands: []kit.Cmd{kill}},
 			{Name: "priority", Commands: []kit.Cmd{prefer("1"), kill}},
 			{Name: "priority-undone", Commands: []kit.Cmd{prefer("1"), kill, failover, prefer(usualPriority)}},
 			{Name: "second-failover", Commands: []kit.Cmd{kill, failover, kit.At(sentinel1, "sentinel failover mymaster")}},
-			{Name: "left-stopped", Commands: []kit.Cmd{kit.AtLab("stop " + loser), kill}},
+			{Name: "rival-stopped", Commands: []kit.Cmd{kit.AtLab("stop " + loser), kill, failover, program.Server(loser)}},
 		},
 	}
 }

@@ -74,6 +74,7 @@ func expectOneReplicaSuffices() kit.Check {
 				return "", err
 			}
 			seen := r.Say("replicas: %s (%s needed)", "从节点：%s 个（需要 %s 个）", good, required)
-			return seen, expect.ErrorIf(r, required != "1" || good == "0", "one replica must be enough", "有一个从节点就应该够了")
+			return seen, expect.ErrorIf(r, required != "1" || good == "0",
+				"it should need one, and have one", "应该只要求一个，并且确实有一个")
 		}).In(expect.SyncWithin)
 }

@@ -10,6 +10,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"redislab/lab/say"
 )
 
 // Page is one parsed Markdown file of a lesson.
@@ -65,9 +67,10 @@ func lineErrorf(at int, en, zh string, args ...any) *LineError {
 	return &LineError{at, Textf(en, zh, args...)}
 }
 
-// Textf formats a text in every language. The Chinese text may take the arguments in another order: %[2]s.
+// Textf formats a text in every language, and so any Text among the arguments.
+// The Chinese text may take the arguments in another order: %[2]s.
 func Textf(en, zh string, args ...any) Text {
-	return T(fmt.Sprintf(en, args...), fmt.Sprintf(zh, args...))
+	return say.Textf(en, zh, args...)
 }
 
 // ProseFile returns the name of an exercise's Markdown file in a language.

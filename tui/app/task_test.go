@@ -144,7 +144,7 @@ func TestABrokenRuleIsToldAtOnce(t *testing.T) {
 		master := b.session.Lab().MustNode("node-1").Client()
 		must(t, master.Del(t.Context(), "own:mine").Err())
 		b.press("/c") // in place of the page's timers
-		b.wantText(`A rule of this task is broken: "own:mine" on node-1`, "/r begins the task again")
+		b.wantText(`A rule of this task is broken: "own:mine" on node-1`, "/r restores your nodes", "○ node-1 keeps")
 		b.press("/r enter")
 		b.wantRestored()
 	})

@@ -20,8 +20,8 @@ var (
 // A task's rules, and the picture that a diagnosis hides.
 var (
 	TaskRuleBrokenFmt = text("A rule of this task is broken: %s.", "违反了任务的规则：%s。")
-	TaskRuleRetry     = text("✗ This attempt can no longer pass. /r begins the task again.",
-		"✗ 这次尝试已经无法通过。按 /r 重新开始任务。")
+	TaskRuleRetry     = text("✗ This attempt can no longer pass. /r restores your nodes for another one.",
+		"✗ 这次尝试已经无法通过。按 /r 恢复节点，再试一次。")
 	ShowPictureLabel = text("show the picture", "显示示意图")
 	PictureHidden    = text("Real servers have no diagram. /u shows it, and counts as a hint.",
 		"真实的服务器没有示意图。按 /u 可以显示，但算一次提示。")

@@ -41,6 +41,8 @@ func (m *Machine) FirstFailure() int {
 // Holds reports whether the step's check with an index held when the lab last looked.
 func (m *Machine) Holds(check int) bool {
 	switch st := m.state(); {
+	case m.isUnsolvable() && m.Current().Checks[check].Name == m.LostCheck():
+		return false
 	case check < len(st.results):
 		return st.results[check].OK
 	case check < len(st.holds):

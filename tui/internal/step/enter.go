@@ -32,7 +32,7 @@ func (m *Machine) Meaning() (Meaning, kit.Text) {
 		return Waits, kit.Text{}
 	case m.phase == startFailed:
 		return RetriesStart, i18n.Retry
-	case m.MustReset() && m.MustGoBack():
+	case m.MustReset() && (m.MustGoBack() || m.Current().IsTask):
 		return Resets, i18n.GoBackLabel
 	case m.MustReset():
 		return Resets, i18n.RestartStep

@@ -20,8 +20,12 @@ func (m *Machine) Position() Position { return Position{m.Index(), m.workCount, 
 
 func (in Seen) apply(m *Machine) {
 	if in.At == m.Position() && m.isIdle() {
+		isNewlyLost := in.Trouble.Lost != m.trouble.Lost
 		m.trouble = in.Trouble
 		m.trouble.Unmet = nil // updateOffer takes it, together with the commands
+		if isNewlyLost {
+			m.emit(FreshGoal)
+		}
 	}
 }
 
