@@ -49,10 +49,12 @@ func (n *Node) Client(opts ...func(*redis.Options)) *redis.Client {
 	if len(opts) > 0 {
 		return closeWithLab(n.lab, n.lab.withCallHook(redis.NewClient(withOptions(n.ClientOptions(ClientEnd), opts))))
 	}
+	n.loan.noteCaller()
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.client == nil {
 		o := n.ClientOptions(ClientEnd)
+		o.Dialer = n.loan.dialer(o.Dialer)
 		if n.spec.Cluster { // MoveSlots may use a connection for each open slot
 			o.PoolSize = cmp.Or(o.PoolSize, max(maxOpenSlots, 10*runtime.GOMAXPROCS(0)))
 		}

@@ -13,6 +13,7 @@ import (
 	"redislab/lab/backend"
 	"redislab/lab/internal/adminconn"
 	"redislab/lab/internal/balancer"
+	"redislab/lab/internal/census"
 	"redislab/lab/internal/lists"
 	"redislab/lab/view"
 )
@@ -123,7 +124,10 @@ func (h endpointHost) CheckRole(ctx context.Context, id string) (addr string, _ 
 		return "", balancer.Unresolved
 	}
 	addr = net.JoinHostPort(ip, strconv.Itoa(n.Port()))
-	conn := adminconn.New(func(ctx context.Context) (net.Conn, error) { return h.lab.dial(ctx, view.EndpointEnd, addr) }, n.spec.Password())
+	dial := func(ctx context.Context) (net.Conn, error) {
+		return h.lab.dial(census.AsLab(ctx), view.EndpointEnd, addr)
+	}
+	conn := adminconn.New(dial, n.spec.Password())
 	defer conn.Close()
 	replies, err := conn.Do(ctx, []string{"PING"}, []string{"INFO", "replication"})
 	if err != nil || replies[0].Err() != nil || view.ParseInfo(replies[1].Text)["role"] != "master" {

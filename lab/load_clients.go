@@ -28,7 +28,7 @@ func (h loadHost) Client(s load.Shard, reads bool) (c redis.UniversalClient) {
 		c = h.clusterClient(reads)
 	case i == 0 && l.EndpointAddr() != "":
 		c = o.EndpointClient(func(options *redis.Options) {
-			options.PoolSize, options.Dialer = simPoolSize, withStepTimeout(l.dialer(o.clientName))
+			options.PoolSize, options.Dialer = simPoolSize, forLoad(l.dialer(o.clientName))
 			if l.endpoint.Settings().Setting(backend.EndpointSetting) == "any-master" {
 				options.ConnMaxLifetime = balancedConnLifetime
 			}
@@ -40,7 +40,9 @@ func (h loadHost) Client(s load.Shard, reads bool) (c redis.UniversalClient) {
 		if reads {
 			slices.Reverse(nodes)
 		}
-		c = o.Client(l.Node(nodes[0]), func(options *redis.Options) { options.PoolSize = simPoolSize }) // see sentinelClient
+		c = o.Client(l.Node(nodes[0]), func(options *redis.Options) {
+			options.PoolSize, options.Dialer = simPoolSize, asLab(options.Dialer) // see sentinelClient for the size
+		})
 	}
 	context.AfterFunc(h.life, func() { _ = c.Close() }) // the lab may have closed it
 	return c
@@ -50,11 +52,12 @@ func (h loadHost) Client(s load.Shard, reads bool) (c redis.UniversalClient) {
 // request that it serves, so that the two never expire at the same instant.
 const stepTimeout = load.RequestTimeout + time.Millisecond
 
-func withStepTimeout(dial dialFunc) dialFunc {
+// forLoad returns a dialer of the lab's own that gives up after stepTimeout.
+func forLoad(dial dialFunc) dialFunc {
 	return func(ctx context.Context, network, addr string) (net.Conn, error) {
 		ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 		defer cancel()
-		return dial(ctx, network, addr)
+		return asLab(dial)(ctx, network, addr)
 	}
 }
 
@@ -62,7 +65,7 @@ func (h loadHost) servers(nodes []*Node) goredis.Servers {
 	return func() (all []*redis.Options) {
 		for _, n := range nodes {
 			o := n.ClientOptions(h.observer.clientName)
-			o.ReadTimeout, o.Dialer = stepTimeout, adopt.WithoutLocks(withStepTimeout(o.Dialer))
+			o.ReadTimeout, o.Dialer = stepTimeout, adopt.WithoutLocks(forLoad(o.Dialer))
 			all = append(all, o)
 		}
 		return all
@@ -76,11 +79,13 @@ func (h loadHost) sentinelClient(g dataGroup, reads bool) *redis.Client {
 	if !l.backend.Capabilities().SimulatedTime {
 		return o.FailoverClient(g.Name, func(fo *redis.FailoverOptions) {
 			fo.ReplicaOnly, fo.ReadTimeout, fo.Password, fo.SentinelAddrs = reads, load.RequestTimeout, master.spec.Password(), lists.Map(sentinels, (*Node).Addr)
+			fo.Dialer = asLab(fo.Dialer)
 			fo.PoolSize = simPoolSize // after that many failed dials, go-redis dials only once per real second
 		})
 	}
 	d := &goredis.SentinelDialer{
-		Sentinels: h.servers(sentinels), Name: g.Name, Replicas: reads, DialNode: o.DialHook(l.dialer(o.clientName)),
+		Sentinels: h.servers(sentinels), Name: g.Name, Replicas: reads,
+		DialNode: o.DialHook(asLab(l.dialer(o.clientName))),
 	}
 	if !reads {
 		h.Go(func() { d.Watch(h.life) })
@@ -97,7 +102,7 @@ func (h loadHost) clusterClient(reads bool) *redis.ClusterClient {
 	l := h.observer.lab
 	isLarge := len(l.Nodes()) > largeClusterSize
 	c := h.observer.ClusterClient(func(co *redis.ClusterOptions) {
-		co.ReadOnly, co.RouteRandomly, co.ReadTimeout, co.Dialer = reads, reads, load.RequestTimeout, withStepTimeout(co.Dialer)
+		co.ReadOnly, co.RouteRandomly, co.ReadTimeout, co.Dialer = reads, reads, load.RequestTimeout, forLoad(co.Dialer)
 		if co.PoolSize = simPoolSize; isLarge {
 			goredis.WithSmallPools(co)
 			goredis.WithRareReloads(co)

@@ -32,6 +32,7 @@ type Node struct {
 
 	mu     sync.Mutex
 	client *redis.Client
+	loan   clientLoan
 
 	savedConfig atomic.Pointer[string] // see SavedConfig
 	logLevel    expect.HighestLevel

@@ -142,6 +142,22 @@ func TestWhichOrdersAreLost(t *testing.T) {
 	}, lab.Strict())
 }
 
+func TestOrdersReuseTheirConnection(t *testing.T) {
+	inproc.Simulate(t, lab.Sentinel(3, 2), func(t *testing.T, l *lab.Lab) {
+		s, n := openShop(l), l.Master(t)
+		for range 20 {
+			if err := s.order(t.Context(), "7"); err != nil {
+				t.Fatal(err)
+			}
+		}
+		s.Close()
+
+		if open, total := n.Connections(); open > 0 || total > 1 {
+			t.Errorf("%d of %d connections are still open", open, total)
+		}
+	}, lab.Strict())
+}
+
 func TestBadAnswersAndADayLater(t *testing.T) {
 	inproc.Simulate(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
 		c, ctx := l.Master(t).Client(), t.Context()

@@ -2,9 +2,12 @@ package labtest
 
 import (
 	"io"
+	"net"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/redis/go-redis/v9"
 
 	"redislab/lab"
 	"redislab/node/version"
@@ -16,6 +19,27 @@ func clientCases() []testCase {
 		{name: "ledger/finds-stale-reads", requiredCapabilities: []lab.Capability{lab.CanFault}, body: testLedgerFindsStaleReads},
 		{name: "observer/tells-what-a-client-saw", body: testObserverRecords},
 		{name: "remote-client/is-a-stranger", requiredCapabilities: []lab.Capability{lab.CanHosts}, body: testRemoteClientAddress},
+		{name: "connections/of-clients", requiredCapabilities: []lab.Capability{lab.CanFault}, body: testConnections},
+	}
+}
+
+func testConnections(t *testing.T, b lab.Backend) {
+	l := lab.Run(t, lab.OneToOne(), b)
+	n, ctx := l.MustNode("node-1"), withTimeout(t, waitTimeout)
+	must(t, n.Do(ctx, "SET", "a", 1).Err())
+	dial := (&net.Dialer{}).DialContext // as a client that knows nothing of the lab
+	if b.Capabilities().OwnPorts {
+		dial = l.Dialer(lab.ClientEnd)
+	}
+	kept, closed := n.Client(func(o *redis.Options) { o.Dialer = dial }), n.Client(func(*redis.Options) {})
+	must(t, kept.Ping(ctx).Err())
+	must(t, closed.Ping(ctx).Err())
+	must(t, closed.Close())
+	if open, total := n.Connections(); open != 1 || total != 2 {
+		t.Errorf("Connections() = %d, %d; want 1, 2", open, total)
+	}
+	if open, total := l.MustNode("node-2").Connections(); open != 0 || total != 0 {
+		t.Errorf("the replica's Connections() = %d, %d; want 0, 0", open, total)
 	}
 }
 

@@ -19,16 +19,14 @@ func (f *Fabric) dialAs(ctx context.Context, from string, ap netip.AddrPort) (*n
 	d := net.Dialer{Control: func(_, _ string, raw syscall.RawConn) error {
 		err := raw.Control(func(fd uintptr) {
 			if local, named = bindTo(int(fd), source); named == nil {
-				f.mu.Lock()
-				f.dialled[local] = from
-				f.mu.Unlock()
+				f.noteDial(ctx, from, local, ap)
 			}
 		})
 		return cmp.Or(err, named)
 	}}
 	c, err := d.DialContext(ctx, "tcp", ap.String())
 	if err != nil {
-		f.forgetDial(local)
+		f.forgetFailedDial(local, ap)
 		return nil, "", err
 	}
 	return c.(*net.TCPConn), local, nil

@@ -17,13 +17,11 @@ func (f *Fabric) dialAs(ctx context.Context, from string, ap netip.AddrPort) (*n
 	if err := free.Close(); err != nil {
 		return nil, "", err
 	}
-	f.mu.Lock()
-	f.dialled[local.String()] = from
-	f.mu.Unlock()
+	f.noteDial(ctx, from, local.String(), ap)
 	d := net.Dialer{LocalAddr: local}
 	c, err := d.DialContext(ctx, "tcp", ap.String())
 	if err != nil {
-		f.forgetDial(local.String())
+		f.forgetFailedDial(local.String(), ap)
 		return nil, "", err
 	}
 	return c.(*net.TCPConn), local.String(), nil

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"redislab/lab/clock"
+	"redislab/lab/internal/census"
 	"redislab/lab/internal/meter"
 	"redislab/lab/netfault/rule"
 )
@@ -47,6 +48,7 @@ type Fabric struct {
 	memory            *memNetwork // nil: loopback TCP
 	remoteNetwork     Way         // the way to the nodes of proxies; nil when they are in this network
 	goroutines        taskGroup
+	clients           census.Table
 	unusedAddrsByName sync.Map               // by name: a function that returns its UnusedAddr
 	taps              atomic.Pointer[[]*tap] // the current taps; atomic because every read looks at them
 

@@ -107,6 +107,10 @@ func (m *memNetwork) dial(ctx context.Context, f *Fabric, from string, to addrOw
 	if isClosed(l.closed) { // Close may not have seen it in the queue
 		theirs.reset()
 	}
+	if isCounted(ctx, from) {
+		ofClient, ofNode := mine.closed, theirs.closed // the buffers needn't outlive the connection
+		f.clients.Add(to.nodeID, func() bool { return !isClosed(ofClient) && !isClosed(ofNode) })
+	}
 	if IsClient(from) {
 		return memClientConn{mine}, nil
 	}

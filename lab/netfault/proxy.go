@@ -83,6 +83,7 @@ func (p *Proxy) serve(accepted *net.TCPConn, remote net.Addr) {
 	class := f.classOf(f.ownerOf(p.listener.Addr().String()), from)
 	client := f.wrapConn(accepted, f.link(from, p.nodeID, class), f.link(p.nodeID, from, class), nil)
 	defer client.Close()
+	f.countAccepted(client, remote, p.listener.Addr())
 	// The kernel has already accepted the connection. While the link is cut, the node must not learn of it.
 	if !passed {
 		if err := f.awaitHandshake(p.ctx, from, p.nodeID, class); err != nil {

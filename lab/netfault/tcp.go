@@ -205,7 +205,9 @@ func (l *listener) Accept() (net.Conn, error) {
 	if IsClient(from) || from == LabEnd {
 		out = f.link(l.nodeID, from, class)
 	}
-	return f.pair(f.wrapConn(inner.(*net.TCPConn), in, out, nil)), nil
+	c := f.wrapConn(inner.(*net.TCPConn), in, out, nil)
+	f.countAccepted(c, inner.RemoteAddr(), l.Addr())
+	return f.pair(c), nil
 }
 
 // wasDialledByFabric reports whether a connection from an address was made by dial, which has already waited for the link.
