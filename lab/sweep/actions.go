@@ -19,6 +19,7 @@ func (c *Case) watch(conn *tap.Conn, reader pointReader) {
 	node := c.lab.Node(conn.Node) // nil for the endpoint
 	reader.route, reader.inCluster = conn.Route, node != nil && node.Spec().Cluster
 	conn.Observe(tap.Observer{Unreadable: func() { c.abort(errUnreadable) }})
+	c.watchMessages(conn, reader)
 	conn.Act(func(command tap.Command) (action tap.Action) {
 		p, strikes, err := c.trigger.noteCommand(&reader, command)
 		c.checks.noteCommand(command, p)
@@ -75,8 +76,8 @@ func (c *Case) applyFault(conn *tap.Conn, p *point) {
 	moment := c.strike.kind.moment
 	at, ok := c.trigger.begin(p, &c.faults)
 	if !ok {
-		if moment == beforeReply {
-			conn.Break() // the tap has withheld the reply already
+		if moment == beforeReply || moment == beforeMessage {
+			conn.Break() // the tap has withheld it already
 		}
 		return
 	}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/internal/adopt"
 	"redislab/lab/internal/idle"
 	"redislab/lab/internal/lifetime"
 	"redislab/lab/internal/lists"
@@ -40,6 +41,8 @@ type Case struct {
 	watcher  *idle.Watcher
 	rival    func() <-chan struct{} // starts the rival once, and returns a channel that is closed at its end; may be nil
 
+	subscriptions subscriptions
+
 	applied  chan struct{} // closed when the fault has been played, though not repaired
 	returned chan struct{} // closed when the operation has returned
 	faults   sync.WaitGroup
@@ -54,7 +57,7 @@ type Case struct {
 func newCase(t *testing.T, l *lab.Lab, a attempt) *Case {
 	c := &Case{t: t, lab: l, attempt: a, client: newClient(t.Context()), watcher: idle.Of(t)}
 	c.applied, c.returned = make(chan struct{}), make(chan struct{})
-	c.trigger = &trigger{strike: a.strike, maxCommands: a.settings.maxCommands}
+	c.trigger = &trigger{strike: a.strike, maxCommands: a.settings.maxCommands, strikesMessages: a.settings.strikesMessages()}
 	c.aborted, c.abort = context.WithCancelCause(context.Background())
 	c.watcher.OnAdd(c.journal.follow)
 	return c
@@ -78,7 +81,7 @@ func (c *Case) sweptDialer(reader pointReader) dialFunc {
 		}
 		c.client.awaitDials()
 		conn, err := dial(ctx, network, addr)
-		if tapped, ok := conn.(*tap.Conn); ok { // the lab taps every connection to Redis
+		if tapped, ok := adopt.Unguarded(conn).(*tap.Conn); ok { // the lab taps every connection to Redis
 			c.watch(tapped, reader)
 			c.client.add(tapped)
 		}
@@ -114,11 +117,13 @@ func (c *Case) Run(operation func(ctx context.Context) error) error {
 		c.giveUp("call Case.Run once: to sweep several calls, make them all in its function")
 	}
 	c.hasRun = true
+	c.awaitDeliveries()
 	c.prepare()
 	c.trigger.setArmed(true)
 	c.journal.setInOperation(true)
 	var err error
 	c.await("the operation", c.start(func() { err = operation(c.client.ctx) }))
+	c.awaitDeliveries()
 	c.letOthersRun() // the operation may have left its last command to another goroutine
 	c.trigger.setArmed(false)
 	c.journal.setInOperation(false)
@@ -144,15 +149,17 @@ func (c *Case) judgeCalmRun(err error) {
 	isUnauthorized := slices.ContainsFunc(commands, func(p point) bool { return isLoginError(p.refusal) })
 	hasWorked := slices.ContainsFunc(commands, func(p point) bool { return p.refusal == "" })
 	operation := c.journal.ofOperation()
-	c.outcome.scriptUse = scriptUseOf(operation)
+	c.outcome.scriptUse, c.outcome.hasMessages = scriptUseOf(operation), c.trigger.sawMessages()
 	mistake, isBroken := fatalMistake(operation, err)
 	refused, isRefused := refusedWrite(operation)
 	ignored := lists.First(operation, func(e exchange) bool { return e.isMistake() && !e.lacksScript() })
 	switch {
 	case isUnauthorized, refusal != "" && len(commands) == 0:
 		c.giveUp("Redis refuses the client's login: " + refusal + "\nGive the client the lab's password")
+	case c.trigger.strikesMessages && !c.outcome.hasMessages && !isBroken:
+		c.giveUp(noMessages + errorNote(err))
 	case len(commands) == 0:
-		c.giveUp(c.noCommands(err))
+		c.giveUp(c.noCommands() + errorNote(err))
 	case isBroken:
 		c.giveUp(fmt.Sprintf("even without faults, the operation fails at %s: %s\nCorrect that command or script",
 			story.CommandText(mistake.Command), mistake.failure))
@@ -168,17 +175,24 @@ func (c *Case) judgeCalmRun(err error) {
 	}
 }
 
-func (c *Case) noCommands(err error) string {
+func (c *Case) noCommands() string {
+	if c.outcome.hasMessages {
+		return "the client only receives messages during the operation. To lose them, add sweep.WithLostMessages()"
+	}
 	text := "the operation has sent no command that the sweep can strike. Give its client c.Dialer()"
 	if c.settings.inRealTime() {
 		text += ", c.Addresses() or c.Env()"
 	} else {
 		text += "\nIf it takes only an address, use c.Addresses(), and " + simtime.SweepInRealTime
 	}
-	if err != nil {
-		text += "\nThe operation's error: " + err.Error()
-	}
 	return text
+}
+
+func errorNote(err error) string {
+	if err == nil {
+		return ""
+	}
+	return "\nThe operation's error: " + err.Error()
 }
 
 // errFailed aborts a case whose test has failed, or was skipped, in another goroutine.

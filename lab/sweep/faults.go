@@ -43,10 +43,16 @@ const (
 	// Only with [WithExpiryAndCancel]:
 	ExpireKeys    Fault = "expire-keys"    // the client stalls between two commands until short-lived keys expire
 	CancelContext Fault = "cancel-context" // the operation's context ends during the command, and the client lives on
+
+	// Only with [WithLostMessages]:
+	LoseMessage Fault = "lose-message" // a subscriber's connection breaks just before a message arrives
 )
 
-// Faults returns the faults in the order in which they strike each command, except those of [WithExpiryAndCancel].
-func Faults() []Fault { return slices.DeleteFunc(allFaults(), Fault.isExpiryOrCancel) }
+// Faults returns the faults in the order in which they strike each command, except those of [WithExpiryAndCancel]
+// and [WithLostMessages].
+func Faults() []Fault {
+	return slices.DeleteFunc(allFaults(), func(f Fault) bool { return f.isExpiryOrCancel() || f == LoseMessage })
+}
 
 func allFaults() []Fault { return lists.Map(faultKinds(), func(k faultKind) Fault { return k.name }) }
 
@@ -56,11 +62,12 @@ func (f Fault) isExpiryOrCancel() bool { return f == ExpireKeys || f == CancelCo
 type moment int
 
 const (
-	onTheWay     moment = iota // the client has sent the command, and the node has yet to get it
-	beforeReply                // the node has run the command
-	inClient                   // the client is about to send the command
-	afterEarlier               // the same, but the earlier commands of its pipeline have left
-	afterReply                 // the client has read the reply
+	onTheWay      moment = iota // the client has sent the command, and the node has yet to get it
+	beforeReply                 // the node has run the command
+	inClient                    // the client is about to send the command
+	afterEarlier                // the same, but the earlier commands of its pipeline have left
+	afterReply                  // the client has read the reply
+	beforeMessage               // a node has sent a message to a subscriber; there is no command
 )
 
 func (m moment) needsReply() bool { return m == beforeReply || m == afterReply }
@@ -121,11 +128,16 @@ func faultKinds() []faultKind {
 			say.Text{En: "the caller cancels its context during %s", Zh: "调用方在 %s 期间取消了 context"}},
 		{LoseWrites, onTheWay, mayWrite, hit.loseWrites,
 			say.Text{En: "the master will die, and lose %s and later writes", Zh: "主节点即将宕机，并丢失 %s 及其后的写入"}},
+		{LoseMessage, beforeMessage, always, hit.loseMessage,
+			say.Text{En: "the connection breaks, and the message on %s is lost", Zh: "连接断开，%s 上的消息丢失"}},
 	}
 }
 
 // canStrike reports whether the run without faults has offered the fault its moment at a command.
 func (k faultKind) canStrike(p point, calm outcome) bool {
+	if p.isMessage() != (k.moment == beforeMessage) {
+		return false
+	}
 	if k.moment.needsReply() {
 		return p.isAnswered && k.fits(p, calm)
 	}

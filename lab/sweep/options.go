@@ -16,6 +16,7 @@ type Option func(*settings)
 type settings struct {
 	only, without     []Fault
 	losesWrites       bool
+	losesMessages     bool
 	expiresAndCancels bool
 	hasBackgroundWork bool
 	keepsGoing        bool
@@ -40,6 +41,13 @@ func Without(faults ...Fault) Option {
 
 // WithLostWrites adds the fault [LoseWrites]. Without it, Redis loses no acknowledged write.
 func WithLostWrites() Option { return func(s *settings) { s.losesWrites = true } }
+
+// WithLostMessages adds the fault [LoseMessage], at each message that the swept client gets during the operation: on
+// channels, patterns and shard channels, but not from sentinels. A sweep without any such message is not judged.
+//
+// After that fault, [Case.Run] waits until the client has subscribed again, at most for the [Outage], and then gives it
+// a second to catch up.
+func WithLostMessages() Option { return func(s *settings) { s.losesMessages = true } }
 
 // WithExpiryAndCancel adds the faults [ExpireKeys] and [CancelContext]. New tests should use it.
 func WithExpiryAndCancel() Option { return func(s *settings) { s.expiresAndCancels = true } }
@@ -72,6 +80,7 @@ func Outage(d time.Duration) Option { return func(s *settings) { s.outage = d } 
 func TimeLimit(d time.Duration) Option { return func(s *settings) { s.timeLimit = d } }
 
 // MaxCommands sets how many commands the operation may send without faults. The default is 100.
+// With [WithLostMessages], the messages that it gets count too.
 func MaxCommands(n int) Option { return func(s *settings) { s.maxCommands = n } }
 
 // Lab passes options, such as lab.WithPassword, to each case's lab.
@@ -117,13 +126,20 @@ func (s settings) validate() error {
 	return nil
 }
 
+func (s settings) strikesMessages() bool {
+	return slices.ContainsFunc(s.kinds(), func(k faultKind) bool { return k.name == LoseMessage })
+}
+
 // kinds returns the faults that the options have chosen.
 func (s settings) kinds() []faultKind {
 	return lists.Filter(faultKinds(), func(k faultKind) bool {
 		isImplied := len(s.only) == 0
-		if k.name == LoseWrites {
+		switch {
+		case k.name == LoseWrites:
 			isImplied = s.losesWrites
-		} else if k.name.isExpiryOrCancel() {
+		case k.name == LoseMessage:
+			isImplied = s.losesMessages
+		case k.name.isExpiryOrCancel():
 			isImplied = s.expiresAndCancels
 		}
 		return (isImplied || slices.Contains(s.only, k.name)) && !slices.Contains(s.without, k.name)

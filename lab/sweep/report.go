@@ -55,6 +55,7 @@ type outcome struct {
 	loaded                  []string // see attempt.scripts
 	server                  string
 	remark                  string // about errors
+	hasMessages             bool
 	checksUseClient         bool
 	hasChild, hasOtherChild bool // see Case.Env and Case.OtherEnv
 	hasRival, rivalWaits    bool

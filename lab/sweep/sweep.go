@@ -102,6 +102,9 @@ func (s *sweeper) notes() (notes []string) {
 	if !s.full.expiresAndCancels && len(s.full.only) == 0 {
 		notes = append(notes, "not tried: keys that expire and contexts that end; add sweep.WithExpiryAndCancel()")
 	}
+	if s.calm.hasMessages && !s.full.losesMessages && len(s.full.only) == 0 {
+		notes = append(notes, "not tried: messages that the subscriber misses; add sweep.WithLostMessages()")
+	}
 	return notes
 }
 

@@ -22,8 +22,9 @@ const maxCommandsAtOnce = 10_000
 // trigger counts the commands of an operation on all its connections, and picks the one to strike. Its lock also guards
 // the points.
 type trigger struct {
-	strike      *strike // nil without faults
-	maxCommands int
+	strike          *strike // nil without faults
+	maxCommands     int
+	strikesMessages bool
 
 	mu          sync.Mutex
 	isArmed     bool
@@ -31,6 +32,7 @@ type trigger struct {
 	occurrences int      // of the strike's trait
 	lastAt      time.Time
 	sinceLastAt int    // commands
+	hasMessages bool   // the client has got one during the operation
 	loginError  string // the latest one
 	fault       playedFault
 }
@@ -75,6 +77,27 @@ func (g *trigger) noteCommand(r *pointReader, command tap.Command) (p *point, st
 			"Sweep a smaller input, or raise sweep.MaxCommands", g.maxCommands)
 	}
 	return p, g.count(p), nil
+}
+
+// noteMessage reports whether the fault strikes at a message. It returns an error if the operation exceeds its limit.
+func (g *trigger) noteMessage(p *point) (strikes bool, err error) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.hasMessages = g.hasMessages || g.isArmed
+	if !g.isArmed || !g.strikesMessages {
+		return false, nil
+	}
+	if len(g.seen) >= g.maxCommands {
+		return false, fmt.Errorf("the operation has more than %d commands and messages. "+
+			"Sweep a smaller input, or raise sweep.MaxCommands", g.maxCommands)
+	}
+	return g.count(p), nil
+}
+
+func (g *trigger) sawMessages() bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.hasMessages
 }
 
 // noteReply reports whether the fault strikes at a command that has been waiting. p may be nil.

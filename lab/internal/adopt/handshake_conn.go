@@ -35,6 +35,18 @@ func GuardHandshake(dialCtx context.Context, conn net.Conn) net.Conn {
 	return keepCheckable(&handshakeConn{Conn: conn, peer: peer, dialedAt: time.Now()}, conn)
 }
 
+// Unguarded returns the connection that [GuardHandshake] has wrapped. It returns other connections as they are.
+func Unguarded(conn net.Conn) net.Conn {
+	inner := conn
+	if checkable, ok := conn.(checkableConn); ok {
+		inner = checkable.Conn
+	}
+	if guarded, ok := inner.(*handshakeConn); ok {
+		return guarded.Conn
+	}
+	return conn
+}
+
 // GuardTLS guards the TLS handshake of a marked dial, until stop is called.
 func GuardTLS(dialCtx context.Context, conn net.Conn) (stop func()) {
 	peer, ok := dialCtx.Value(peerKey{}).(Peer)

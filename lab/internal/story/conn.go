@@ -173,6 +173,11 @@ func CommandText(c tap.Command) string {
 	return text
 }
 
+// MessageText returns the channel and payload of a message, shortened.
+func MessageText(p tap.Push) string {
+	return quote(shortenKey(p.Channel)) + " (" + replyText(p.Payload) + ")"
+}
+
 // word returns an argument as it is typed, shortened.
 func word(arg string) string { return quote(shorten(arg, maxWordWidth)) }
 

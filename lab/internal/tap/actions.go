@@ -40,6 +40,10 @@ type Actor func(Command) Action
 // Act sets the connection's actor. Call it before the connection is used.
 func (c *Conn) Act(a Actor) { c.actor = a }
 
+// ActOnMessages lets choose decide about each message for a subscriber. It has the duties of an [Observer]'s functions.
+// Its result, unless nil, runs as [ReplyAction.Instead] does. Call ActOnMessages before the connection is used.
+func (c *Conn) ActOnMessages(choose func(Push) (instead func())) { c.dialogue.atMessage = choose }
+
 // Break ends the connection as a network does: the client reads EOF, and whatever is held back is lost.
 func (c *Conn) Break() {
 	c.isBroken.Store(true)

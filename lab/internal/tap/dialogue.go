@@ -15,7 +15,8 @@ type dialogue struct {
 	reader            resp.Reader
 	parser            resp.Parser
 	pending           []pendingCommand
-	pauses            []func() // for the read that is under way
+	pauses            []func()                    // for the read that is under way
+	atMessage         func(Push) (instead func()) // may be nil
 
 	hasSubscribed bool
 	isUnreadable  bool
@@ -126,7 +127,7 @@ func (d *dialogue) noteValue(v resp.Value) {
 	if isReply {
 		d.noteReply(v)
 	}
-	if !isPush || d.isMuted {
+	if !isPush || d.isMuted || d.withholds(push) {
 		return
 	}
 	for _, o := range d.observers {
@@ -134,6 +135,19 @@ func (d *dialogue) noteValue(v resp.Value) {
 			o.Pushed(push)
 		}
 	}
+}
+
+// withholds asks for the action at a message, and reports whether there is one.
+func (d *dialogue) withholds(p Push) bool {
+	if d.atMessage == nil || !p.IsMessage() {
+		return false
+	}
+	instead := d.atMessage(p)
+	if instead != nil {
+		d.isMuted = true
+		go instead()
+	}
+	return d.isMuted
 }
 
 func (d *dialogue) noteReply(v resp.Value) {
