@@ -218,8 +218,12 @@ module: ## test the module that other projects add, with the oldest versions tha
 	@.ci/harness/check $(TESTFLAGS)
 	cd lab/miniredis/compare && $(GO) test -vet=off $(TESTFLAGS) .
 
-export: ## write that module to a new folder: make export DIR=../shop/third_party/redislab
-	@.ci/harness/export "$(or $(DIR),$(error name a new folder: make export DIR=PATH))"
+# What that module has besides the lab. Only the command line sets it.
+WITH =
+EXPORT = .ci/harness/export $(addprefix --with ,$(WITH))
 
-release: ## tag that module, so that git can deliver it: make release VERSION=v0.3.0
-	@.ci/harness/export --tag $(VERSION)
+export: ## write that module to a new folder: make export DIR=../shop/third_party/redislab (WITH=docker adds containers)
+	@$(EXPORT) "$(or $(DIR),$(error name a new folder: make export DIR=PATH))"
+
+release: ## tag that module, so that git can deliver it: make release VERSION=v0.3.0 (WITH=docker)
+	@$(EXPORT) --tag $(VERSION)

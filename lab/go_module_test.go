@@ -29,6 +29,18 @@ func TestHarnessAllowsOldGoRedis(t *testing.T) {
 	}
 }
 
+// An export with package docker must require the versions that the package's tests have used.
+func TestHarnessWithDockerFollowsOurVersions(t *testing.T) {
+	const moby = "github.com/moby/moby/"
+	for _, module := range []string{"github.com/testcontainers/testcontainers-go", moby + "api", moby + "client"} {
+		got := requiredVersion(t, "../.ci/harness/docker/go.mod.txt", module)
+		want := requiredVersion(t, "../go.mod", module)
+		if !slices.Equal(got, want) {
+			t.Errorf(".ci/harness/docker/go.mod.txt requires %s %v, want %v", module, got, want)
+		}
+	}
+}
+
 const goRedisModule = "github.com/redis/go-redis/v9"
 
 // requiredVersion returns the major, minor and patch version of a module in a go.mod file.
@@ -98,6 +110,64 @@ func TestUseItFromYourModule(t *testing.T) {
 	newShop()
 	u.run(shop, withRelease)
 	checkShop("with a local URL")
+}
+
+// containerTest is a user's failover test in containers.
+const containerTest = `package shop
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/testcontainers/testcontainers-go"
+
+	"redislab/docker"
+	"redislab/lab"
+)
+
+func TestFailover(t *testing.T) {
+	c, err := docker.RunSentinel(t.Context(), docker.SetWatched("down-after-milliseconds", "3000"),
+		docker.Lab(lab.Strict()), docker.WithCustomizers(testcontainers.WithEnv(map[string]string{"TEAM": "shop"})))
+	docker.CleanupContainer(t, c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	old := c.Master(t)
+	old.Kill()
+	master, err := c.WaitFailover(t.Context(), lab.MyMaster, old.Addr())
+	if err != nil {
+		t.Fatal(err)
+	}
+	container, err := c.Container(master.ID())
+	if err != nil {
+		t.Fatal(err)
+	}
+	info, err := container.Inspect(t.Context())
+	if err != nil || !slices.Contains(info.Config.Env, "TEAM=shop") {
+		t.Errorf("container = %+v, %v; want TEAM=shop", info, err)
+	}
+}
+`
+
+func TestExportWithDocker(t *testing.T) {
+	testset.Release.Only(t) // it compiles the lab and the server once more
+	for _, program := range []string{"git", "bash", "make", "docker"} {
+		testset.Peer(t, program)
+	}
+	testset.Uses(t, "docker", exec.CommandContext(t.Context(), "docker", "info").Run())
+	u := newFreshCloneUser(t)
+	shop := filepath.Join(u.home, "shop")
+	if err := os.CopyFS(shop, fstest.MapFS{"shop_test.go": {Data: []byte(containerTest)}}); err != nil {
+		t.Fatal(err)
+	}
+	steps := codeBlocks(t, "README.md", "Use it from your module")[1]
+	out := u.run(shop, strings.Replace(steps, " export ", " export WITH=docker ", 1))
+	if !regexp.MustCompile(`(?m)^ok\s+example.com/shop`).MatchString(out) {
+		t.Errorf("the test did not run:\n%s", out)
+	}
+	for _, problem := range brokenLinks(t, os.DirFS(filepath.Join(shop, "third_party", "redislab"))) {
+		t.Error(problem)
+	}
 }
 
 // TestInstallWithGo follows the manual's go install. Processes and containers must then work in a folder without Go code.
