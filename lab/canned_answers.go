@@ -90,7 +90,8 @@ func (l *Lab) prepareLostReply(a Answer) error {
 //	node.SetError("LOADING Redis is loading the dataset in memory")
 func (n *Node) SetError(text string) error {
 	l, a := n.lab, Answer{Error: text}
-	f := faultlog.Fault{Line: fmt.Sprintf("SetError(%q) on %s", text, n.ID()), Undo: "heal", Meets: faultlog.Commands}
+	lineFor := func(text string) string { return fmt.Sprintf("SetError(%q) on %s", text, n.ID()) }
+	f := faultlog.Fault{Line: lineFor(text), Undo: "heal", Meets: faultlog.Commands}
 	if !l.backend.Capabilities().Answers {
 		return l.record(f, failsThroughAll, fmt.Errorf("answer: %w", backend.Lacks(l.backend, CanAnswer)))
 	}
@@ -102,6 +103,7 @@ func (n *Node) SetError(text string) error {
 		return l.record(namedRepair(f.Line, hadError), failsThroughAll, nil)
 	}
 	f.Meters = []meter.Reader{l.cannedAnswers.Add(n.ID(), a).Read}
+	f.OtherUndos = []string{lineFor("")}
 	return l.record(f, failsThroughAll, nil)
 }
 

@@ -75,9 +75,6 @@ func (n *Node) resetClients() {
 	n.lab.poller.Reset(partNode{n})
 }
 
-// Do sends one command to the node with its cached client.
-func (n *Node) Do(ctx context.Context, args ...any) *redis.Cmd { return n.Client().Do(ctx, args...) }
-
 // Info returns one section of INFO as the node's client sees it; "" asks for the default sections.
 func (n *Node) Info(ctx context.Context, section string) (map[string]string, error) {
 	var sections []string

@@ -25,6 +25,7 @@ func closeWithLab[C io.Closer](l *Lab, c C) C {
 // option. It may be called more than once.
 // In a [Strict] lab without a test, it also returns the failures since the last reset.
 func (l *Lab) Close() error {
+	l.explainFailure()
 	l.mu.Lock()
 	if l.closed {
 		l.mu.Unlock()

@@ -65,12 +65,25 @@ func (l *Lab) Do(ctx context.Context, line string) error {
 // the [Programs]. A program that fails returns an [ExitError] as well.
 //
 //	out, err := l.Exec(ctx, "echo yes | redis-cli --cluster create node-1 node-2 node-3")
+//
+// "@NODE REDIS-COMMAND" sends a Redis command past all faults, on a connection of its own. The answer is as
+// redis-cli --raw prints it, and an error reply is also returned as an error.
+//
+//	killed, err := l.Exec(ctx, "@master CLIENT KILL TYPE pubsub")
 func (l *Lab) Exec(ctx context.Context, line string) (answer string, err error) {
 	answer, err = l.exec(ctx, line)
 	return answer, l.recordRefusal(line, err)
 }
 
 func (l *Lab) exec(ctx context.Context, line string) (answer string, err error) {
+	// A terminal's user has the node's prompt for these lines, with that prompt's limits.
+	if strings.HasPrefix(strings.TrimSpace(line), "@") && ctx.Value(terminalKey{}) == nil {
+		rest, isForLab := strings.CutPrefix(strings.TrimSpace(line), "@lab ")
+		if isForLab {
+			return l.exec(ctx, rest)
+		}
+		return l.execAtNode(ctx, rest)
+	}
 	if g := guardOf(ctx); g != nil {
 		if err := g(strings.Fields(line)); err != nil {
 			return "", err

@@ -1,7 +1,7 @@
 // Package lab runs topologies of Redis nodes on one machine, breaks them on purpose and reports what happened. The lessons are built on
 // it, and any Go test can use it:
 //
-//	l := inproc.Run(t, lab.Sentinel(3, 2, lab.Set("down-after-milliseconds", "1500")))
+//	l := inproc.Run(t, lab.Sentinel(3, 2, lab.Set("down-after-milliseconds", "1500")), lab.Strict())
 //	old := l.Master(t)
 //	old.Kill()
 //	master, err := l.WaitFailover(t.Context(), lab.MyMaster, old.Addr())
@@ -17,6 +17,7 @@
 //     [Lab.Heal].
 //   - A wait: [Lab.WaitReady], [Lab.WaitFailover], [Lab.WaitMasterOf], [Lab.Settle].
 //   - The data: [Node.Get], [Node.Check], [Node.Dump], and [Lab.Ledger] for lost writes.
+//   - Leaks: [Node.Connections].
 //   - Time: [Lab.Advance] and [Lab.SetTime] age all keys at once. [Lab.ControlClock] pauses, steps and speeds up the
 //     nodes' clock.
 //
@@ -76,7 +77,7 @@
 //
 // [Failovers] returns the stages of each failover with their times, and [Lab.WhyNoFailover] the rules that prevent one. For a cluster, use
 // [Elections] and [Lab.WhyNoElection]. [view.View.Suspects] separates masters that are really lost from those that are only suspected. The
-// log of a failed test shows what happened (see [Run]), and says if an [Overload] may be the cause.
+// log of a failed test shows what happened (see [Lab.Bind]), and says if an [Overload] may be the cause.
 //
 // Closing a lab deletes its files, unless you gave [Dir]. After a killed process, the next lab deletes the leftover
 // folders and, on Linux, ends leftover nodes (see [Owner]). Run closes the lab in a test cleanup. To check for leaked

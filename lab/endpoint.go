@@ -46,6 +46,7 @@ func (l *Lab) EndpointClient(opts ...func(*redis.Options)) *redis.Client {
 func (o *Observer) EndpointClient(opts ...func(*redis.Options)) *redis.Client {
 	addr, nodes := o.lab.EndpointAddr(), o.lab.endpointNodes()
 	if addr == "" || len(nodes) == 0 {
+		o.lab.noteMistake()
 		o.lab.failTest(balancer.ErrNoEndpoint.Error())
 	}
 	return o.Client(nodes[0], slices.Insert(opts, 0, func(options *redis.Options) { options.Addr = addr })...)

@@ -28,6 +28,10 @@ const (
 // logFailure adds to the log of a failed test what may explain the failure.
 func (l *Lab) logFailure(t testing.TB, clientLog []string, isSearch bool) {
 	s, wantsLogs := l.story.Load(), os.Getenv(logsEnvVar) != ""
+	if s == nil && !wantsLogs && l.hasFailedByMistake() {
+		t.Log(resp.EscapeControls(l.mistakeReport()))
+		return
+	}
 	if s == nil || isSearch {
 		t.Log(resp.EscapeControls(l.failureReport(clientLog)))
 		return
@@ -51,22 +55,10 @@ func (l *Lab) logFailure(t testing.TB, clientLog []string, isSearch bool) {
 func (l *Lab) failureReport(clients []string) string {
 	v := l.freshView()
 	var b strings.Builder
-	list := func(title string, lines []string) {
-		if len(lines) > 0 {
-			b.WriteString(title + ":\n  " + strings.Join(lines, "\n  ") + "\n")
-		}
-	}
-	list("problems in the lab when the test ended", append(l.missingDialerHint(clients), l.problems(v)...))
-	for i := range v.Nodes { // events name a sentinel by its run ID, which a dead one no longer tells
-		if n := &v.Nodes[i]; n.Role == SentinelRole && n.Sentinel == nil {
-			n.Sentinel = &SentinelView{MyID: l.clusterOrSentinelID(n.ID)}
-		}
-	}
-	list("the lab's last events", summarizeEvents(l.Events(), v))
-	list("go-redis wrote", clients)
+	b.WriteString(section(problemsTitle, append(l.missingDialerHint(clients), l.problems(v)...)))
+	b.WriteString(l.lastEvents(v) + section("go-redis wrote", clients))
 	for _, n := range l.Nodes() {
-		lines := lists.Map(lists.Tail(n.Logs(), maxReportLogLines), truncateLine)
-		list(fmt.Sprintf("%s (%s, %s) wrote", n.ID(), n.Addr(), n.State()), lines)
+		b.WriteString(n.lastLogLines())
 	}
 	for _, n := range v.Nodes {
 		if n.Role != Master || !n.Answers() {
@@ -76,9 +68,45 @@ func (l *Lab) failureReport(clients []string) string {
 		for line := range strings.Lines(l.Node(n.ID).dumpUpTo(maxReportKeys)) {
 			lines = append(lines, truncateLine(strings.TrimSpace(line)))
 		}
-		list("data of "+n.ID, lines)
+		b.WriteString(section("data of "+n.ID, lines))
 	}
 	return b.String()
+}
+
+// mistakeReport is failureReport without what is healthy, which would only hide the test's own message.
+func (l *Lab) mistakeReport() string {
+	v := l.freshView()
+	report := section(problemsTitle, l.problems(v))
+	silent := lists.Filter(l.Nodes(), func(n *Node) bool { return !v.Node(n.ID()).Answers() })
+	if len(silent) > 0 {
+		report += l.lastEvents(v) + strings.Join(lists.Map(silent, (*Node).lastLogLines), "")
+	}
+	return report + "(" + logsEnvVar + "=1 adds the logs and data of healthy nodes)"
+}
+
+const problemsTitle = "problems in the lab when the test ended"
+
+// section returns a part of a report, or "" if it has no lines.
+func section(title string, lines []string) string {
+	if len(lines) == 0 {
+		return ""
+	}
+	return title + ":\n  " + strings.Join(lines, "\n  ") + "\n"
+}
+
+func (l *Lab) lastEvents(v View) string {
+	for i := range v.Nodes { // events name a sentinel by its run ID, which a dead one no longer tells
+		n := &v.Nodes[i]
+		if n.Role == SentinelRole && n.Sentinel == nil {
+			n.Sentinel = &SentinelView{MyID: l.clusterOrSentinelID(n.ID)}
+		}
+	}
+	return section("the lab's last events", summarizeEvents(l.Events(), v))
+}
+
+func (n *Node) lastLogLines() string {
+	lines := lists.Map(lists.Tail(n.Logs(), maxReportLogLines), truncateLine)
+	return section(fmt.Sprintf("%s (%s, %s) wrote", n.ID(), n.Addr(), n.State()), lines)
 }
 
 // missingDialerHint returns a hint if a node that has never ended has refused a client in simulated time. The lab's

@@ -3,6 +3,7 @@ package lab
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"redislab/lab/internal/caller"
 	"redislab/lab/internal/fault"
@@ -10,6 +11,7 @@ import (
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/meter"
 	"redislab/lab/netfault"
+	"redislab/lab/secret"
 )
 
 // FaultEntry is a fault or repair in [Lab.FaultRecord]:
@@ -18,6 +20,7 @@ import (
 //   - Caller is the line of Go that has asked for it, and ScenarioLine the line of a scenario.
 //   - Met counts what it has met of the kind Meets, and Outcome is the conclusion. Refusal is the lab's error.
 //   - Problem says why it may have tested nothing. The method IsSlip reports whether a strict test fails for that.
+//     It doesn't if OnlyWarns is set, as for [Node.Do].
 type FaultEntry = faultlog.Entry
 
 // The outcomes of a [FaultEntry].
@@ -49,6 +52,7 @@ func (l *Lab) FaultRecordSinceReset() []FaultEntry {
 func (l *Lab) faultLayout() faultlog.Layout {
 	return faultlog.Layout{
 		HasBus: l.Topology().isCluster(), HasSentinels: len(l.Sentinels()) > 0, Clients: l.clientNames.all(),
+		Nodes: lists.Map(lists.Filter(l.Nodes(), func(n *Node) bool { return !n.spec.Sentinel }), (*Node).ID),
 	}
 }
 
@@ -115,15 +119,29 @@ func (l *Lab) record(f faultlog.Fault, when whenIgnored, err error) error {
 	}
 	at, use := call.Statement()
 	isUnknown := errors.As(err, new(unknownNameError))
-	failsNow := use == caller.Ignored && when != failsIfUnknown || use != caller.Kept && isUnknown
+	failsNow := use == caller.Ignored && when != failsIfUnknown || use.IsDiscarded() && isUnknown
 	if failsNow && l.test != nil && l.ctx.Err() == nil {
 		l.test.Helper()
+		l.noteMistake()
 		l.test.Error(at + ": " + err.Error())
 	} else {
-		f.IsUnnoticed = use != caller.Kept
+		f.IsUnnoticed = use.IsDiscarded()
+	}
+	if use == caller.Unknown && l.faults.isStrict && call.IsFromUser() {
+		l.warnOfRefusal(at, f)
 	}
 	l.faults.log.Add(f, call)
 	return err
+}
+
+// warnOfRefusal prints a refusal that the test may or may not have checked.
+func (l *Lab) warnOfRefusal(at string, f faultlog.Fault) {
+	if l.test != nil {
+		at = l.test.Name() + ": " + at
+	}
+	text := fmt.Sprintf("%s: %q was refused: %s (without the source, the lab can't tell whether that error is checked)",
+		at, f.Line, f.Refusal)
+	warnOnce(secret.Hide(text, f.Line))
 }
 
 // recordRefusal records the error of a call whose faults, if it had any, have recorded themselves.
@@ -146,7 +164,10 @@ func change(line string) faultlog.Fault { return faultlog.Fault{Line: line} }
 func (n *Node) change(verb, undo string) faultlog.Fault {
 	f := change(verb + " " + n.ID())
 	if undo != "" {
-		f.Undo = undo + " " + n.ID()
+		f.Undo, f.OtherUndos = undo+" "+n.ID(), []string{"repair " + n.ID()}
+	}
+	if undo == "restart" {
+		f.OtherUndos = append(f.OtherUndos, "power-on "+n.ID())
 	}
 	return f
 }

@@ -2,23 +2,30 @@ package lab
 
 import (
 	"context"
+	"errors"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
 
+	"redislab/lab/internal/lists"
 	"redislab/lab/netfault"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
 
 // Master returns the node that is master at this moment. The test t fails at once when there is none, or more than one. A node's ID says
-// nothing about its role: a failover gives the role to another node.
+// nothing about its role: a failover gives the role to another node. In a cluster, use [Lab.MasterOf].
 //
 //	l.Master(t).Kill()
 func (l *Lab) Master(t testing.TB) *Node {
 	t.Helper()
 	n, err := l.FindMaster(t.Context())
+	isClusterMaster := func(s NodeSpec) bool { return s.Cluster && s.Follows == "" }
+	if err != nil && len(lists.Filter(l.Topology().Nodes, isClusterMaster)) > 1 {
+		l.noteMistake()
+		t.Fatal(err.Error() + `; in a cluster, ask for the master of a key: l.MasterOf(t, "user:7")`)
+	}
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -103,6 +110,10 @@ func (l *Lab) FindNodes(ctx context.Context, name string) (nodes []*Node, err er
 func (l *Lab) MasterOf(t testing.TB, key string) *Node {
 	t.Helper()
 	n, err := l.FindOwner(t.Context(), SlotOf(key))
+	if errors.Is(err, errNoCluster) {
+		l.noteMistake()
+		t.Fatal(err.Error() + "; without a cluster, use l.Master(t)")
+	}
 	if err != nil {
 		t.Fatal(err)
 	}

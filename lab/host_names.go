@@ -72,6 +72,7 @@ func (n *Node) RepairDNS() {
 func (n *Node) changeDNS(words string, delay time.Duration, change func(*DNSFault)) error {
 	l := n.lab
 	f := faultlog.Fault{Line: "dns " + n.ID() + " " + words, Undo: "dns " + n.ID() + " ok", Meets: faultlog.Lookups}
+	f.OtherUndos = []string{"repair " + n.ID()}
 	if !l.backend.Capabilities().Resolves {
 		return l.record(f, failsThroughAll, say.Errorf("dns: %w", "dns：%w", backend.Lacks(l.backend, CanResolve)))
 	}

@@ -11,7 +11,6 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
-	"testing"
 
 	"redislab/lab/internal/addresses"
 	"redislab/lab/internal/adopt"
@@ -55,7 +54,7 @@ type Lab struct {
 	startMoment      *Moment // where the lab begins; nil for the beginning
 	crashes          crashReports
 	story            atomic.Pointer[testStory] // nil unless the lab runs a simulated test
-	test             testing.TB                // the test that the lab was started for; nil for none
+	test             *boundTest                // nil for none
 	password         string                    // see WithPassword
 	clientTLS        *tls.Config               // how clients connect; nil without TLS
 	certHosts        []string                  // see CertifiedAs
@@ -95,7 +94,7 @@ func (l *Lab) Node(id string) *Node {
 	return lists.First(l.nodes, func(n *Node) bool { return n.spec.ID == id })
 }
 
-// MustNode returns a node that the caller knows to exist. If there is no such node, the test that [Run] started the lab for fails at
+// MustNode returns a node that the caller knows to exist. If there is no such node, the lab's test fails at
 // once. Without a test, MustNode panics.
 func (l *Lab) MustNode(id string) *Node {
 	n := l.Node(id)
@@ -105,11 +104,12 @@ func (l *Lab) MustNode(id string) *Node {
 	if l.test != nil {
 		l.test.Helper()
 	}
+	l.noteMistake()
 	l.failTest(fmt.Sprintf("the lab has no node %q: it has %s", id, strings.Join(l.nodeIDs(), ", ")))
 	return nil
 }
 
-// failTest ends the test that the lab was started for, and names the line that called the lab. Without a test, it panics.
+// failTest ends the lab's test, and names the line that called the lab. Without a test, it panics.
 func (l *Lab) failTest(text string) {
 	if l.test == nil {
 		panic(text)

@@ -13,8 +13,8 @@ import (
 	"redislab/lab/view"
 )
 
-// The methods in this file return an error for a fault that the backend lacks, or that names an unknown node. If a test
-// that [Run] started the lab for ignores this error, it fails.
+// The methods in this file return an error for a fault that the backend lacks, or that names an unknown node. If the
+// lab's test ignores this error, it fails.
 
 // Cut stops all traffic between two ends, or only that of the given classes. Open connections stay open but silent, and new ones hang. An
 // end is a node's ID, "master" for the node that is master now, a zone or a host, "*" for every node, or ClientEnd.
@@ -232,6 +232,7 @@ func (l *Lab) applyRule(entry *faultlog.Fault, f Fault, classes ...Class) (err e
 			}
 		}
 		entry.Line, entry.Undo = line, "heal "+from+" "+to
+		entry.OtherUndos = []string{"heal " + to + " " + from}
 		l.Note("", EventFault, f.String(), map[string]string{"from": f.From, "to": f.To, "kind": string(f.Kind)})
 	}
 	return nil

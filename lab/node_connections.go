@@ -26,6 +26,7 @@ func (n *Node) Connections() (open, total int) {
 	l := n.lab
 	network, ok := l.backend.Faults().(connectionCounter)
 	if !ok {
+		l.noteMistake()
 		l.failTest(fmt.Sprintf("counting connections: %v on %s", ErrUnsupported, l.backend.Name()))
 	}
 	if l.inBubble() {

@@ -14,7 +14,7 @@ import (
 )
 
 // The methods from Get to Check look at a node's data without a client and without a context. No fault affects them, and the node's statistics do
-// not count them. If the node can't answer, the test that Run started the lab for fails at once; without a test, they panic.
+// not count them. If the node can't answer, the lab's test fails at once; without a test, they panic.
 // They read database 0. A [Strict] test fails if they miss a key that is in another database.
 
 // Get returns the string at a key, "" if there is no such key.

@@ -13,11 +13,18 @@ import (
 // strictEnvVar makes all labs of a go test run strict, if it is 1 or true.
 const strictEnvVar = "REDISLAB_STRICT"
 
-// Strict makes a test fail if it may have tested nothing: if one of its faults or repairs has met nothing, or was
-// refused and the test has discarded the error. The failure names the line. Without Strict, it is a warning in the log.
+// Strict makes a test fail if one of its faults or repairs has met nothing, or was refused and the test has discarded
+// the error. The failure names the line. Without Strict, it is a warning in the log.
 //
 //	l := inproc.Run(t, lab.OneToMany(2), lab.Strict())
 //	l.Cut("node-2", "node-3") // fails the test: two replicas never talk
+//
+// Strict doesn't know what a test means to do. A kill always strikes, even on the wrong shard or after the call that it
+// should disturb. So also assert that your client has met the fault, as README.md shows.
+//
+// A deferred repair may be empty if its fault has been ended already. A fault that is sent with [Node.Do] only gives a
+// warning. Without the test's source, as after go test -c, the lab can't see a discarded error. It then prints each
+// refused fault on standard error.
 //
 // A strict test also fails if a method such as [Node.Get] misses a key that is in another database.
 // Without a test, [Lab.Reset] and [Lab.Close] return these failures.
@@ -42,16 +49,26 @@ func (l *Lab) MayBeEmpty(f func()) {
 }
 
 // slips returns a sentence for each fault or repair that may have tested nothing.
-func (l *Lab) slips(record []FaultEntry) (all []string) {
-	// A chosen fault may keep the test's own faults from striking. The run without chosen faults judges those.
-	if slices.ContainsFunc(record, func(e FaultEntry) bool { return e.IsChosen }) {
+func (l *Lab) slips(record []FaultEntry) []string {
+	if hasChosenFault(record) {
 		return nil
 	}
-	for _, e := range lists.Filter(record, FaultEntry.IsSlip) {
-		all = lists.AppendNew(all, e.Caller+": "+e.Problem.En)
-	}
+	all := problemsIn(record, FaultEntry.IsSlip)
 	if err := l.typedLines.checkCommandsStruck(); err != nil && all == nil {
 		return []string{err.Error()}
+	}
+	return all
+}
+
+// hasChosenFault reports whether a sweep or a search may have kept the test's own faults from striking. Their run
+// without chosen faults judges those.
+func hasChosenFault(record []FaultEntry) bool {
+	return slices.ContainsFunc(record, func(e FaultEntry) bool { return e.IsChosen })
+}
+
+func problemsIn(record []FaultEntry, matches func(FaultEntry) bool) (all []string) {
+	for _, e := range lists.Filter(record, matches) {
+		all = lists.AppendNew(all, e.Caller+": "+e.Problem.En)
 	}
 	return all
 }
@@ -64,18 +81,26 @@ func (l *Lab) reportSlips(t testing.TB) {
 			t.Log("a node refused the scenario's " + r.String())
 		}
 	}
-	slips := l.slips(record)
-	if slips == nil || t.Skipped() || l.sweepFaultSeq() != 0 { // a sweep chooses some faults that only its tap sees
+	slips, warnings := l.slips(record), problemsIn(record, isOnlyWarning)
+	if slips == nil && warnings == nil || t.Skipped() || hasChosenFault(record) {
 		return
 	}
+	if l.sweepFaultSeq() != 0 { // a sweep chooses some faults that only its tap sees
+		return
+	}
+	if !l.faults.isStrict {
+		slips, warnings = nil, append(slips, warnings...)
+	}
 	for _, slip := range slips {
-		if l.faults.isStrict {
-			t.Error(slip)
-		} else {
-			t.Log("warning: " + slip)
-		}
+		l.noteMistake()
+		t.Error(slip)
+	}
+	for _, warning := range warnings {
+		t.Log("warning: " + warning)
 	}
 }
+
+func isOnlyWarning(e FaultEntry) bool { return e.OnlyWarns && e.Problem.En != "" && !e.MayBeEmpty }
 
 // slipsSinceReset returns the failures of a strict lab that has no test.
 func (l *Lab) slipsSinceReset() error {

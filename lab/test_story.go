@@ -78,6 +78,7 @@ func (l *Lab) dialRecorded(ctx context.Context, end, addr string) (net.Conn, err
 		return conn, err
 	}
 	origin, _ := ctx.Value(originKey{}).(string)
+	route.IsLabs = origin == ""
 	if err != nil {
 		s.transcript.NoteFailedDial(story.Route{Route: route, Origin: origin}, err)
 		return nil, err

@@ -205,3 +205,18 @@ func TestOrdersRecover(t *testing.T) {
 		l.Settle(t)
 	}, explore.Schedules(10), explore.Seed(1))
 }
+
+func TestOrderMeetsTheFault(t *testing.T) {
+	inproc.Simulate(t, lab.Sentinel(3, 2), func(t *testing.T, l *lab.Lab) {
+		s, n := openShop(l), l.Master(t)
+		l.Answer(n.ID(), lab.Answer{To: "set", Cut: true, Times: 1})
+
+		if err := s.order(t.Context(), "7"); err != nil {
+			t.Error(err)
+		}
+
+		if sets, err := n.Calls(t.Context(), "set"); sets != 2 { // the lost one, and its retry
+			t.Errorf("SET ran %d times (%v), so the order has missed the fault", sets, err)
+		}
+	}, lab.Strict())
+}

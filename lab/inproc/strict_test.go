@@ -2,8 +2,11 @@ package inproc_test
 
 import (
 	"fmt"
+	"os"
+	"os/exec"
 	"regexp"
 	"runtime"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -92,7 +95,35 @@ func strictCases() map[string]strictCase {
 		"scenario": slip(`line 3: "@node-2 SET a 1" was refused: no reply`, func(t *testing.T, l *lab.Lab, _ func()) {
 			playText(t, l, "topology one-to-many\n1s kill node-2\n2s @node-2 SET a 1")
 		}),
+		"second repair": slip(`"resume node-2" ended no fault`, func(_ *testing.T, l *lab.Lab, here func()) {
+			defer l.Heal()
+			l.MustNode("node-2").Pause()
+			l.MustNode("node-2").Resume()
+			here()
+			l.MustNode("node-2").Resume()
+		}),
+		"deferred repair of another node": slip(`"resume node-3" ended no`, func(_ *testing.T, l *lab.Lab, here func()) {
+			here()
+			defer l.MustNode("node-3").Resume()
+			l.MustNode("node-2").Pause()
+			l.MustNode("node-2").Resume()
+		}),
+		"each node in turn": slip(`name them "\*": delay client \* 1ms`, func(t *testing.T, l *lab.Lab, here func()) {
+			l.Master(t).Do(t.Context(), "PING")
+			for _, n := range l.Nodes() {
+				here()
+				l.Delay("client", n.ID(), time.Millisecond)
+			}
+		}),
+		"idle command at a node": slip(`pubsub" changed nothing`, func(t *testing.T, l *lab.Lab, here func()) {
+			here()
+			l.Exec(t.Context(), "@master CLIENT KILL TYPE pubsub")
+		}),
 
+		"unknown Redis command": typo(`unknown command 'CLEINT'`, func(t *testing.T, l *lab.Lab, here func()) {
+			here()
+			l.Exec(t.Context(), "@node-1 CLEINT KILL TYPE pubsub")
+		}),
 		"unknown command": typo(`unknown lab command "kil"`, func(t *testing.T, l *lab.Lab, here func()) {
 			here()
 			l.Do(t.Context(), "kil node-1")
@@ -112,6 +143,19 @@ func strictCases() map[string]strictCase {
 			if err := l.HealLink("node-1", "node-9"); err == nil {
 				t.Error("an unknown node was accepted")
 			}
+		}),
+		"deferred repairs": fine(func(t *testing.T, l *lab.Lab, _ func()) {
+			n := l.MustNode("node-2")
+			resume := func() { n.Resume() }
+			defer resume()
+			defer n.Resume()
+			defer func() { _ = n.Repair(t.Context()) }()
+			defer l.HealLink("node-2", "node-1")
+			defer n.SetError("")
+			n.Pause()
+			l.Cut("master", "node-2")
+			l.MayBeEmpty(func() { n.SetError("ERR no") })
+			l.Settle(t)
 		}),
 		"declared": fine(func(t *testing.T, l *lab.Lab, _ func()) {
 			writeToDatabase1(t, l)
@@ -162,6 +206,53 @@ func (c strictCase) check(t *testing.T, isStrict bool) {
 	}
 }
 
+func TestRepairInACleanUpMayBeEmpty(t *testing.T) {
+	var l *lab.Lab
+	inproc.Simulate(t, lab.Single(), func(t *testing.T, running *lab.Lab) {
+		l = running
+		n := l.Master(t)
+		t.Cleanup(func() { n.Resume() })
+		n.Pause()
+		n.Resume()
+	}, lab.Strict())
+	testkit.Equal(t, "the last repair may be empty", l.FaultRecord()[2].MayBeEmpty, true)
+}
+
+func TestFaultsThroughNodeDoOnlyWarn(t *testing.T) {
+	inproc.Bubble(t, func(t *testing.T) {
+		r := &fakeTest{TB: t}
+		l := lab.Run(r, lab.OneToOne(), inproc.Sim(), lab.Strict())
+		n, ctx := l.Master(t), t.Context()
+		n.Do(ctx, "SET", "a", 1)
+		n.Do(ctx, "CLIENT", "KILL", "TYPE", "replica")
+		n.Do(ctx, "CLIENT", "KILL", "TYPE", "pubsub")
+		n.Do(ctx, "CONFIG", "SET", "nosuch", 1)
+		n.Do(ctx, "SHUTDOWN", "NOW")
+		var outcomes []any
+		for _, e := range l.FaultRecord() {
+			outcomes = append(outcomes, e.Outcome)
+		}
+		testkit.Match(t, "outcomes", outcomes, "[struck empty refused struck]")
+		log := strings.ReplaceAll(r.runCleanups(), "\n", "; ")
+		testkit.Match(t, "log", log, `warning: strict_test.go:…changed nothing; warning: …nosuch 1" was refused…`)
+		testkit.Equal(t, "failed", r.failed, false)
+	})
+}
+
+func TestStrictLabWithoutSourcePrintsRefusals(t *testing.T) {
+	const childEnvVar = "TEST_HAS_NO_SOURCE"
+	if os.Getenv(childEnvVar) != "" {
+		cutWithoutSource(inproc.Run(t, lab.Single(), lab.Strict()))
+		return
+	}
+	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")
+	cmd.Env = append(os.Environ(), childEnvVar+"=1")
+	out, err := cmd.CombinedOutput()
+	if err != nil || !regexp.MustCompile(`absent_test.go:2: "cut client node-9" was refused`).Match(out) {
+		t.Errorf("error = %v, want a pass with the refusal:\n%s", err, out)
+	}
+}
+
 func TestStrictLabWithoutATest(t *testing.T) {
 	inproc.Bubble(t, func(t *testing.T) {
 		l, err := lab.Start(t.Context(), lab.OneToMany(2), inproc.Sim(), lab.Strict())
@@ -172,4 +263,11 @@ func TestStrictLabWithoutATest(t *testing.T) {
 		l.Do(t.Context(), "kil node-1")
 		testkit.Match(t, "Close", l.Close(), `closing lab: strict_test.go:…: "kil node-1" was refused…`)
 	})
+}
+
+// Keep this last: the directive renames the rest of the file.
+//
+//line absent_test.go:1
+func cutWithoutSource(l *lab.Lab) {
+	l.Cut("client", "node-9")
 }

@@ -15,6 +15,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/internal/testkit"
 )
 
 // fakeTest stands in for a test that may fail without failing the real one.
@@ -71,6 +72,45 @@ func TestFailureReport(t *testing.T) {
 			t.Errorf("the log lacks %q:\n%s", want, told)
 		}
 	}
+}
+
+func TestMistakesShowNoHealthyNodes(t *testing.T) {
+	for want, mistake := range map[string]func(testing.TB, *lab.Lab){
+		"l.MasterOf(t, ": func(t testing.TB, l *lab.Lab) { l.Master(t) },
+		`"kil"`:          func(t testing.TB, l *lab.Lab) { t.Fatal(l.Do(t.Context(), "kil node-1")) },
+	} {
+		r, done := &fakeTest{TB: t}, make(chan struct{})
+		l := lab.Run(r, lab.Cluster(3, 0), inproc.New())
+		go func() {
+			defer close(done)
+			mistake(r, l)
+		}()
+		<-done
+		told := r.runCleanups()
+		if !strings.Contains(told, want) || strings.Contains(told, "Ready to accept") {
+			t.Errorf("want %q, and no node's log:\n%s", want, told)
+		}
+	}
+}
+
+func TestExecAtANode(t *testing.T) {
+	inproc.Simulate(t, lab.OneToOne(), func(t *testing.T, l *lab.Lab) {
+		for _, c := range [][2]string{
+			{`@master SET a "green tea"`, "OK <nil>"},
+			{"@node-1 GET a", "green tea <nil>"},
+			{"@node-2 SET a 1", "READONLY … READONLY …"},
+			{"@node-2 REPLICAOF {host:node-1} {port:node-1}", "OK Already connected… <nil>"},
+			{"@node-9 PING", ` no node "node-9"…`},
+			{"@node-1", " usage: @NODE…"},
+			{`@node-1 GET "a`, "…unbalanced quotes"},
+			{"@lab pause node-2", "OK <nil>"},
+			{"@node-2 PING", " node node-2 is paused"},
+			{"@node-1 SHUTDOWN NOW", "OK <nil>"},
+		} {
+			answer, err := l.Exec(t.Context(), c[0])
+			testkit.Match(t, c[0], fmt.Sprintf("%s %v", answer, err), c[1])
+		}
+	})
 }
 
 // Two of three sentinels are dead. The log must say that the third one finds nobody to agree with, and must still show the kill in spite

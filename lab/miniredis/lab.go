@@ -2,6 +2,7 @@ package miniredis
 
 import (
 	"context"
+	"fmt"
 	"net"
 	"os"
 	"sync"
@@ -28,7 +29,7 @@ func (m *Miniredis) Lab() *lab.Lab {
 	m.mu.Lock()
 	if m.backend.Load() == nil && m.Server().Addr() != nil {
 		b := &labBackend{m: m, network: m.network, addr: m.addr}
-		b.lab = sync.OnceValues(func() (*lab.Lab, error) { return lab.Start(context.Background(), lab.Single(), b) })
+		b.lab = sync.OnceValues(b.startLab)
 		m.backend.Store(b)
 	}
 	b := m.backend.Load()
@@ -79,10 +80,22 @@ type labBackend struct {
 	isClosing atomic.Bool // the server's Close is under way
 }
 
+func (b *labBackend) startLab() (*lab.Lab, error) {
+	l, err := lab.Start(context.Background(), lab.Single(), b)
+	if err == nil && b.m.test != nil {
+		l.Bind(b.m.test)
+	}
+	return l, err
+}
+
 func (b *labBackend) closeLab() {
 	b.isClosing.Store(true)
-	if l, err := b.lab(); err == nil {
-		_ = l.Close() // at worst its temporary folder stays, and a later lab removes that
+	l, err := b.lab()
+	if err != nil {
+		return
+	}
+	if err := l.Close(); err != nil { // such as the slips of a strict lab without a test
+		_, _ = fmt.Fprintln(os.Stderr, "redislab: warning:", err)
 	}
 }
 

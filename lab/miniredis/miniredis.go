@@ -17,6 +17,7 @@ import (
 	"net"
 	"sync"
 	"sync/atomic"
+	"testing"
 
 	"redislab/lab/clock"
 	"redislab/lab/miniredis/server"
@@ -39,6 +40,7 @@ type Miniredis struct {
 	server  atomic.Pointer[server.Server]
 	clocks  clocks
 	backend atomic.Pointer[labBackend] // nil without a lab
+	test    *labsTest                  // nil unless RunT has got a testing.TB
 	paused  sync.Mutex                 // locked while the lab has paused the node
 
 	mu        sync.Mutex // held to start and to close, and for the fields below
@@ -82,13 +84,17 @@ func RunTLS(cfg *tls.Config) (*Miniredis, error) {
 	return m, m.StartTLS(cfg)
 }
 
-// RunT starts a server, and closes it when the test ends.
+// RunT starts a server, and closes it when the test ends. If t is a [testing.TB], the labs of [Miniredis.Lab] are
+// tied to it, as lab.Lab.Bind describes.
 func RunT(t Tester) *Miniredis {
 	m, err := Run()
 	if err != nil {
 		t.Fatalf("%v", err)
 	}
-	t.Cleanup(m.Close)
+	if tb, ok := t.(testing.TB); ok {
+		m.test = &labsTest{TB: tb}
+	}
+	t.Cleanup(m.endTest)
 	return m
 }
 

@@ -2,6 +2,7 @@ package miniredis_test
 
 import (
 	"bufio"
+	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -228,5 +229,17 @@ func TestLabFaults(t *testing.T) {
 	connect(t, s).expect("GET k", "w")
 	if s.Lab() == l {
 		t.Error("Lab after Restart: got the closed lab, want a new one")
+	}
+}
+
+func TestServerOutlivesTheCleanUpsBeforeItsLab(t *testing.T) {
+	s := miniredis.RunT(t)
+	t.Cleanup(func() {
+		if err := s.Lab().MustNode("node-1").Do(context.Background(), "GET", "cart").Err(); err != nil {
+			t.Errorf("GET in a clean-up: %v", err)
+		}
+	})
+	if err := s.Lab().Do(t.Context(), "@master SET cart tea"); err != nil {
+		t.Fatal(err)
 	}
 }

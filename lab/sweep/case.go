@@ -57,7 +57,8 @@ type Case struct {
 func newCase(t *testing.T, l *lab.Lab, a attempt) *Case {
 	c := &Case{t: t, lab: l, attempt: a, client: newClient(t.Context()), watcher: idle.Of(t)}
 	c.applied, c.returned = make(chan struct{}), make(chan struct{})
-	c.trigger = &trigger{strike: a.strike, maxCommands: a.settings.maxCommands, strikesMessages: a.settings.strikesMessages()}
+	c.trigger = &trigger{strike: a.strike, maxCommands: a.settings.maxCommands}
+	c.trigger.strikesMessages = a.settings.strikesMessages()
 	c.aborted, c.abort = context.WithCancelCause(context.Background())
 	c.watcher.OnAdd(c.journal.follow)
 	return c

@@ -346,3 +346,12 @@ no faults at these writes:
   INCRBY stock (only after a fault)
   SET state (only after a fault)`)
 }
+
+func TestTheLabsMigrateIsNoUnsweptWrite(t *testing.T) {
+	r := inproc.Sweep(t, lab.Cluster(3, 0), func(t *testing.T, l *lab.Lab, c *sweep.Case) {
+		rdb := connect(l, c.Dialer())
+		rdb.Set(t.Context(), "stock", 10, 0)
+		_ = c.Run(func(ctx context.Context) error { return rdb.Decr(ctx, "stock").Err() })
+	}, sweep.Only(sweep.MoveSlot, sweep.HalfMoveSlot))
+	testkit.Equal(t, "unswept writes", r.Unswept, nil)
+}

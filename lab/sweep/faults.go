@@ -129,7 +129,8 @@ func faultKinds() []faultKind {
 		{LoseWrites, onTheWay, mayWrite, hit.loseWrites,
 			say.Text{En: "the master will die, and lose %s and later writes", Zh: "主节点即将宕机，并丢失 %s 及其后的写入"}},
 		{LoseMessage, beforeMessage, always, hit.loseMessage,
-			say.Text{En: "the connection breaks, and the message on %s is lost", Zh: "连接断开，%s 上的消息丢失"}},
+			say.Text{En: "the connection breaks, and the message on %s is lost",
+				Zh: "连接断开，%s 上的消息丢失"}},
 	}
 }
 

@@ -37,7 +37,8 @@ func (j *journal) sweptWrites() []write {
 // unsweptWrites describes the writes during the operation at which no case has a fault.
 func (c *Case) unsweptWrites(swept []write) (texts []string) {
 	isOfOtherClient := func(e exchange) bool {
-		return e.inOperation && !e.inRival && e.route.Client != ClientName && e.isWrite()
+		movesSlot := e.route.IsLabs && e.Name == "MIGRATE"
+		return !movesSlot && e.inOperation && !e.inRival && e.route.Client != ClientName && e.isWrite()
 	}
 	for _, e := range c.journal.filter(isOfOtherClient) {
 		texts = lists.AppendNew(texts, writeOf(e).String()+" (from "+e.route.Client+")")

@@ -13,7 +13,7 @@ func TestStatement(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "x.go")
 	for code, want := range map[string]Use{
 		"l.Kill()": Ignored, "(l.Kill())": Ignored, "l.Node().Kill()": Ignored, "l.Kill()\n_ = l.Kill()": Ignored,
-		"_ = l.Kill()": Kept, "check(l.Kill())": Kept, "l.Kill(); _ = l.Kill()": Kept, "l.Kill(": Kept,
+		"_ = l.Kill()": Kept, "check(l.Kill())": Kept, "l.Kill(); _ = l.Kill()": Kept, "l.Kill(": Unknown,
 		"defer l.Kill()": Lost, "defer func() { _ = l.Kill() }()": Kept,
 		"kill()": Lost, "check(kill())": Kept, "_ = kill()": Kept,
 	} {

@@ -15,10 +15,14 @@ type Use int
 
 // The uses.
 const (
-	Kept    Use = iota // checked, passed on or assigned to _; also if the source is absent
+	Kept    Use = iota // checked, passed on or assigned to _
 	Ignored            // the call is a statement of its own
 	Lost               // in a go or defer statement, or in a statement that calls a function value
+	Unknown            // the source is absent
 )
+
+// IsDiscarded reports whether nobody gets the error, as far as the source shows.
+func (u Use) IsDiscarded() bool { return u == Ignored || u == Lost }
 
 // Statement reads the caller's source. It returns the position of the call, and what becomes of its error.
 func (c Call) Statement() (at string, use Use) {
@@ -41,6 +45,9 @@ func (c Call) Statement() (at string, use Use) {
 		if line := parseAt(frame).deferOf(c.Method); line > 0 {
 			return position(frame.File, line), Lost
 		}
+	}
+	if here.isAbsent {
+		return c.Position(), Unknown
 	}
 	if calls, ignored := here.count(func(*ast.CallExpr) bool { return true }); calls == 1 && ignored == 1 {
 		return c.Position(), Lost
@@ -80,6 +87,7 @@ type sourceLine struct {
 	file      *ast.File // empty if there is no source
 	positions *token.FileSet
 	number    int
+	isAbsent  bool
 }
 
 func parseAt(frame runtime.Frame) sourceLine {
@@ -92,7 +100,7 @@ func parseAt(frame runtime.Frame) sourceLine {
 	if err != nil {
 		file = &ast.File{Name: ast.NewIdent("")}
 	}
-	return sourceLine{file, positions, frame.Line}
+	return sourceLine{file, positions, frame.Line, err != nil}
 }
 
 func (s sourceLine) lineOf(p token.Pos) int { return s.positions.Position(p).Line }

@@ -3,6 +3,7 @@ package faultlog
 import (
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"redislab/lab/netfault"
@@ -30,7 +31,8 @@ type Entry struct {
 	Caller       string // as in "cart_test.go:12"
 	ScenarioLine int    // 0 outside a scenario
 	IsChosen     bool   // by the sweep, the search or the drill
-	MayBeEmpty   bool   // as the test has declared
+	MayBeEmpty   bool   // as the test has declared, or as a deferred repair whose fault has ended already
+	OnlyWarns    bool   // its problem fails no test
 	BeforeReset  bool
 
 	Meets   Subject
@@ -44,12 +46,15 @@ type Entry struct {
 }
 
 // IsSlip reports whether the entry has a problem that its author must answer for.
-func (e Entry) IsSlip() bool { return e.Problem.En != "" && !e.IsChosen && !e.MayBeEmpty }
+func (e Entry) IsSlip() bool {
+	return e.Problem.En != "" && !e.IsChosen && !e.MayBeEmpty && !e.OnlyWarns
+}
 
 // Layout is what a lab has that faults can name.
 type Layout struct {
 	HasBus, HasSentinels bool
 	Clients              []string // all that have ever dialed
+	Nodes                []string // that keep data
 }
 
 // Entries returns the record, oldest first.
@@ -74,16 +79,20 @@ func (l *Log) entries(since Mark, layout Layout) []Entry {
 			hasStruck[it.root()] = true
 		}
 	}
+	allSeries := sync.OnceValue(func() series { return seriesOf(items, layout.Nodes) })
 	entries := make([]Entry, len(items))
 	for i, it := range items {
 		e := Entry{
 			Line: it.Line, Undo: it.Undo, Caller: it.call.Position(), ScenarioLine: it.scenarioLine,
 			IsChosen: it.isChosen, MayBeEmpty: it.mayBeEmpty, BeforeReset: since+Mark(i) < l.lastReset,
-			Meets: it.Meets, Met: it.met(), Refusal: it.Refusal,
+			Meets: it.Meets, Met: it.met(), Refusal: it.Refusal, OnlyWarns: it.OnlyWarns,
 		}
 		e.Outcome, e.Problem = it.judge(layout, hasStruck[it.root()])
 		if e.IsSlip() {
 			e.Caller = l.statements.Position(it.call)
+		}
+		if e.IsSlip() && e.Outcome != Refused {
+			e.Problem = allSeries().withAdvice(e.Problem, it, layout.Nodes)
 		}
 		if e.Problem.En != "" && e.ScenarioLine > 0 {
 			e.Problem = say.Textf("line %d: %s", "第 %d 行：%s", e.ScenarioLine, e.Problem)

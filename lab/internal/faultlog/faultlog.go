@@ -34,7 +34,8 @@ const (
 
 // Fault is a fault or repair, as the code that applies it describes it.
 type Fault struct {
-	Line, Undo string // in the command language, with the real ends
+	Line, Undo string   // in the command language, with the real ends
+	OtherUndos []string // further repairs that end it
 	Meets      Subject
 	Meters     []meter.Reader // without any, the fault has struck
 	Links      []rule.Rule    // of a link fault
@@ -43,6 +44,7 @@ type Fault struct {
 
 	Refusal     error
 	IsUnnoticed bool // nobody has got the Refusal
+	OnlyWarns   bool // see Entry
 }
 
 // item is a Fault in the log.
@@ -94,6 +96,7 @@ func (l *Log) Add(f Fault, call caller.Call) {
 	it.isChosen = call.IsFrom("redislab/lab/sweep.") || call.IsFrom("redislab/lab/explore.")
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	it.mayBeEmpty = l.isSafetyNet(it)
 	l.items = append(l.items, it)
 	if len(f.Links) == 0 || f.Links[0].Kind != rule.Cut || f.Refusal != nil {
 		return

@@ -54,6 +54,20 @@ func (s *Scope) SetTest(t testing.TB) { s.test = t }
 // LogSlowWait makes the next slow wait tell t what is missing; nil for nobody.
 func (s *Scope) LogSlowWait(t testing.TB) { s.waitingTest = t }
 
+// LogIfSlow logs a text, unless stop is called within five seconds.
+func LogIfSlow(t testing.TB, text string) (stop func()) {
+	logged := make(chan struct{})
+	timer := time.AfterFunc(slowLogDelay, func() {
+		defer close(logged)
+		t.Logf("%s after %s", text, slowLogDelay)
+	})
+	return func() {
+		if !timer.Stop() {
+			<-logged // the test may end next
+		}
+	}
+}
+
 // Context returns the context that ends with the lab.
 func (s *Scope) Context() context.Context { return s.ctx }
 

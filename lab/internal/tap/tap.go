@@ -18,6 +18,7 @@ import (
 type Route struct {
 	Client, Node string
 	ToSentinel   bool
+	IsLabs       bool // the lab has made the client, and not the test
 }
 
 // Command is a request of a client.

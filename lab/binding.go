@@ -1,0 +1,131 @@
+package lab
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"redislab/lab/internal/adopt"
+	"redislab/lab/internal/goredis"
+	"redislab/lab/internal/history"
+	"redislab/lab/internal/lists"
+)
+
+// Bind ties a lab from [Start] to a test, and closes the lab when that test ends. Call it before you use the lab.
+// [Run], packages inproc and sweep, miniredis.RunT and docker.CleanupContainer all do that for you.
+// A lab answers only to the first test that it is bound to.
+//
+// The test fails if it discards an error about an unknown command or node, or ignores the error of a fault's method.
+// [Strict] adds further checks.
+//
+// If the test fails, its log shows the lab's last events, the end of each node's log, and what go-redis logged.
+// In simulated time, it shows a short story instead: the faults, and the clients' commands with their results.
+// After a mistake in calling the lab, it leaves out the healthy nodes. REDISLAB_LOGS=1 adds the rest.
+// While a test has a lab, go-redis does not log to standard error.
+//
+// If a node panics, only that node ends, as if it were killed, and the test fails with the node's report.
+// After DEBUG SEGFAULT and the like, which ask for a crash, the test continues.
+//
+// The lab warns on standard error if a real server is newer than any that it knows, and if [Lab.CheckEvents] fails at
+// the end. If the test's result may be due to an [Overload], the lab says so: in the log of a test that failed, and
+// otherwise on standard error.
+func (l *Lab) Bind(t testing.TB) {
+	t.Helper()
+	if l.test != nil {
+		t.Cleanup(func() { l.closeFor(t) })
+		return
+	}
+	l.bind(t, func() {})
+}
+
+// boundTest is the test that a lab answers to.
+type boundTest struct {
+	testing.TB
+	isSearch  bool
+	clientLog func() []string // ends the capture of go-redis's log, and returns its lines
+
+	beganWithMistake atomic.Bool // the first failure was a mistake in calling the lab
+	isExplained      atomic.Bool // the log has the lab's report
+}
+
+// bind implements Bind. The story begins when awaitReady has returned.
+func (l *Lab) bind(t testing.TB, awaitReady func()) {
+	t.Helper()
+	addrs := slices.Collect(maps.Keys(l.addresses.NodeIDs()))
+	l.test = &boundTest{TB: t, isSearch: history.Of(t).IsWatched(), clientLog: goredis.CaptureLog(addrs)}
+	l.life.SetTest(t)
+	if history.Of(t) == nil { // a search has bound its own lab
+		l.Ledger().History().Bind(t)
+	}
+	warnOnce(l.backend.Capabilities().Warning().En)
+	t.Cleanup(l.endTest)
+	awaitReady()
+	l.beginStory(t, l.test.isSearch)
+}
+
+// endTest gives the test the lab's verdict, and closes the lab.
+func (l *Lab) endTest() {
+	t := l.test.TB
+	l.crashes.failTest(t)
+	l.reportSlips(t)
+	if l.SoftenedDials() > 0 && !t.Failed() && !l.inSimulatedSweep() { // a sweep says so in its verdict
+		t.Log("the lab has softened a fault.", adopt.SoftenedDial())
+	}
+	if l.backend.Capabilities().RealRedis && l.ctx.Err() == nil {
+		if err := l.CheckEvents(l.ctx); err != nil {
+			warnOnce(t.Name() + ": don't rely on the lab's events: " + err.Error())
+		}
+	}
+	l.explainFailure()
+	l.test.clientLog()
+	note := l.Overload().Note(!t.Failed()).En
+	if note != "" && t.Failed() {
+		t.Log(note)
+	} else if note != "" {
+		warnOnce(t.Name() + ": " + note)
+	}
+	l.closeFor(t)
+}
+
+func (l *Lab) closeFor(t testing.TB) {
+	if err := l.Close(); err != nil {
+		t.Error(err)
+	}
+	l.crashes.failTest(t)
+}
+
+// explainFailure logs the lab's report once, if its test has failed. A test that closes the lab itself needs the report
+// then, while the logs still exist.
+func (l *Lab) explainFailure() {
+	if l.test != nil && l.test.Failed() && !l.test.isExplained.Swap(true) {
+		l.logFailure(l.test.TB, l.test.clientLog(), l.test.isSearch)
+	}
+}
+
+// noteMistake records that the test is about to fail for the way in which it has called the lab.
+func (l *Lab) noteMistake() {
+	if l.test != nil && !l.test.Failed() {
+		l.test.beganWithMistake.Store(true)
+	}
+}
+
+// hasFailedByMistake also counts an unknown name in the test's last call, whose error the test has reported itself.
+func (l *Lab) hasFailedByMistake() bool {
+	last := lists.Last(l.FaultRecordSinceReset())
+	return l.test.beganWithMistake.Load() || errors.As(last.Refusal, new(unknownNameError))
+}
+
+// printedWarnings has the warnings that this process has printed. A hundred tests on one server need only one.
+var printedWarnings sync.Map
+
+// warnOnce prints a warning on standard error, since go test hides the log of a test that passes.
+func warnOnce(text string) {
+	if _, printed := printedWarnings.LoadOrStore(text, true); !printed && text != "" {
+		fmt.Fprintln(os.Stderr, "redislab: warning:", text)
+	}
+}
