@@ -30,18 +30,19 @@ type Backend struct {
 }
 
 // Node returns a backend of our own nodes.
-func Node(ctx context.Context) (*Backend, error) { return openBackend(ctx, settings{}) }
+func Node(ctx context.Context) (*Backend, error) { return Open(ctx) }
 
 // InImage returns a backend of the server in an image, as the option [Image] describes it.
 func InImage(ctx context.Context, name string) (*Backend, error) {
-	return openBackend(ctx, settings{image: name})
+	return Open(ctx, Image(name))
 }
 
 // Redis returns a backend of a real server. It takes the program that [proc.FindServer] finds, with the libraries that it loads.
-func Redis(ctx context.Context) (*Backend, error) { return openBackend(ctx, settings{realRedis: true}) }
+func Redis(ctx context.Context) (*Backend, error) { return Open(ctx, RealRedis()) }
 
-// Open returns a backend as [Image], [RealRedis], [WithNetwork], [WithPullProgress] and [UseDockerContext] describe it.
-// Options that describe a topology or a lab have no effect on a backend.
+// Open returns a backend as [Image], [RealRedis], [WithNetwork], [WithCustomizers], [WithPullProgress] and
+// [UseDockerContext] describe it. Options that describe a topology or a lab have no effect on a backend.
+// With UseDockerContext, Open logs nothing, so that a terminal program can call it.
 func Open(ctx context.Context, opts ...Option) (*Backend, error) {
 	var s settings
 	for _, o := range opts {
@@ -50,6 +51,12 @@ func Open(ctx context.Context, opts ...Option) (*Backend, error) {
 	if s.err != nil {
 		return nil, s.err
 	}
+	s.isQuiet = s.usesContext
+	if s.isQuiet {
+		return openBackend(ctx, s)
+	}
+	ctx, end := logSlowStart(ctx)
+	defer end()
 	return openBackend(ctx, s)
 }
 
@@ -61,16 +68,19 @@ func Opener(ctx context.Context, opts ...Option) func() (*Backend, error) {
 }
 
 func openBackend(ctx context.Context, s settings) (*Backend, error) {
-	engine, endpoint, err := openEngine(ctx, s.usesContext)
+	noteStep(ctx, "connecting to Docker")
+	engine, endpoint, err := openEngine(ctx, s)
 	if err != nil {
 		return nil, err
 	}
 	p := newPod(engine, s)
 	b := &Backend{pod: p, engineText: endpoint.Text(), namedImage: s.image}
+	noteStep(ctx, "looking for old containers and for the images")
 	if err = removeOrphanedContainers(ctx, engine); err == nil {
 		err = b.makeImages(ctx, s)
 	}
 	if err == nil && s.network != nil { // the nodes' addresses depend on the relay's
+		noteStep(ctx, "joining the network %s", s.network.Name)
 		_, err = p.ensureRelay(ctx)
 	}
 	if err != nil {
@@ -167,6 +177,7 @@ func (p *pod) useImage(ctx context.Context, name string, relay imageFiles, repor
 	if p.helperImage, err = buildImage(ctx, p.engine, scratchImage, relay); err != nil || p.serverProgram == nodePathInImage {
 		return err
 	}
+	noteStep(ctx, "asking the server in %s for its version", name)
 	p.server, err = p.detectServerVersion(ctx, name)
 	return err
 }

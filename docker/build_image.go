@@ -49,6 +49,7 @@ func buildImage(ctx context.Context, c client.APIClient, base string, f imageFil
 	if _, err := c.ImageInspect(ctx, invalidRegistry+name); err == nil {
 		return invalidRegistry + name, nil
 	}
+	noteStep(ctx, "building the image %s", name)
 	built, err := c.ImageBuild(ctx, bytes.NewReader(archive), client.ImageBuildOptions{
 		Tags: []string{name, invalidRegistry + name}, Remove: true, ForceRemove: true, Labels: map[string]string{imageName: "true"},
 	})
@@ -74,6 +75,7 @@ func findImage(
 			return found, err
 		}
 	}
+	noteStep(ctx, "pulling %s", source)
 	progress := pullTracker{image: source, layers: map[string]pulledLayer{}, report: report}
 	progress.publish(false)
 	defer progress.publish(true)

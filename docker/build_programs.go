@@ -58,6 +58,7 @@ func isFile(name string) bool {
 }
 
 func buildProgram(ctx context.Context, folder, arch string) (string, error) {
+	noteStep(ctx, "compiling %s, which Go then keeps in its build cache", path.Base(folder))
 	module := path.Dir(reflect.TypeFor[imageFiles]().PkgPath())
 	cache, err := os.UserCacheDir()
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 	"log"
 	"os"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -31,16 +32,17 @@ func (noEngineError) Is(target error) bool { return target == ErrNoEngine }
 // startupTimeout is how long an engine may take for anything but a ping, since the machine may be busy.
 const startupTimeout = 2 * time.Minute
 
-// openEngine connects testcontainers-go to the engine on which a lab starts. See [UseDockerContext] for usesContext.
-func openEngine(ctx context.Context, usesContext bool) (*testcontainers.DockerClient, engine.Endpoint, error) {
+// openEngine connects testcontainers-go to the engine on which a lab starts.
+func openEngine(ctx context.Context, s settings) (*testcontainers.DockerClient, engine.Endpoint, error) {
 	ctx, cancel := context.WithTimeout(ctx, startupTimeout)
 	defer cancel()
 	user := engine.UserSettings()
-	e, err := chooseEngine(ctx, user, usesContext)
+	e, err := chooseEngine(ctx, user, s.usesContext)
 	if err != nil {
 		return nil, e, noEngineError{err}
 	}
-	if err := configureReaper(ctx, e, user.Properties); err != nil {
+	whyNoReaper, err := configureReaper(ctx, e, user.Properties)
+	if err != nil {
 		return nil, e, err
 	}
 	c, err := connectTestcontainers(ctx, e)
@@ -48,11 +50,14 @@ func openEngine(ctx context.Context, usesContext bool) (*testcontainers.DockerCl
 		return nil, e, say.Errorf("%w: testcontainers-go: %w\nset DOCKER_HOST=%s before the program starts",
 			"%w：testcontainers-go：%w\n请在程序启动前设置 DOCKER_HOST=%s", ErrNoEngine, err, e.Host)
 	}
+	if whyNoReaper != "" && !s.isQuiet {
+		logReaperIsOff(whyNoReaper)
+	}
 	if e.IsAt(c.DaemonHost()) {
 		return c, e, nil
 	}
 	detour := engine.Detour(e, c.DaemonHost()) // it has chosen earlier, or has a provider
-	if usesContext {
+	if s.usesContext {
 		return nil, e, errors.Join(errors.New(detour), c.Close())
 	}
 	log.Print("redislab: ", detour)
@@ -105,21 +110,42 @@ func reaperImage() string {
 // It also does so for a context, whose socket the reaper cannot mount if the engine is in a virtual machine.
 //
 // testcontainers-go reads its settings once, when it looks for the engine. So configureReaper connects without it.
-func configureReaper(ctx context.Context, e engine.Endpoint, chosen *properties.Properties) error {
+// It returns why it has turned the reaper off, or "".
+func configureReaper(ctx context.Context, e engine.Endpoint, chosen *properties.Properties) (why string, err error) {
 	c, err := e.Connect(ctx)
 	if err != nil {
-		return err
+		return "", err
 	}
 	defer c.Close()
 	_, inEnvironment := os.LookupEnv(reaperDisabledEnvVar)
 	if _, inFile := chosen.Get("ryuk.disabled"); inEnvironment || inFile {
-		return nil
+		return "", nil
 	}
-	_, err = c.ImageInspect(ctx, mirroredImageName(reaperImage(), chosen))
-	if errdefs.IsNotFound(err) || e.Context != "" {
-		return os.Setenv(reaperDisabledEnvVar, "true")
+	image := mirroredImageName(reaperImage(), chosen)
+	_, err = c.ImageInspect(ctx, image)
+	switch {
+	case e.Context != "":
+		why = "it may not reach the engine of the Docker context " + e.Context
+	case errdefs.IsNotFound(err):
+		why = "the engine lacks the image " + image
+	default:
+		return "", nil
 	}
-	return nil
+	return why, os.Setenv(reaperDisabledEnvVar, "true")
+}
+
+// reaperNotice is global because parallel tests may all find the reaper's setting unset.
+var reaperNotice sync.Once
+
+// logReaperIsOff logs nothing if testcontainers-go had read its settings before, and so keeps the reaper.
+func logReaperIsOff(why string) {
+	if !testcontainers.ReadConfig().Config.RyukDisabled {
+		return
+	}
+	reaperNotice.Do(func() {
+		log.Printf("redislab: Ryuk is off for this whole process, because %s. If the process is killed, "+
+			"your other containers stay. To keep Ryuk on, set %s=false", why, reaperDisabledEnvVar)
+	})
 }
 
 // FindEngine returns a client of the engine that the settings of testcontainers-go name, or else of the one that

@@ -172,7 +172,7 @@ func (d *sharedFolder) mount(h *container.HostConfig) {
 	if d.volumeContainerID != "" {
 		h.VolumesFrom = []string{d.volumeContainerID}
 	} else {
-		h.Mounts = bindMount(d.folder)
+		h.Mounts = append(h.Mounts, bindMount(d.folder)...)
 	}
 }
 

@@ -2,7 +2,7 @@
 // a lab.
 //
 //	func TestMyService(t *testing.T) {
-//		c, err := docker.RunCluster(t.Context(), docker.Masters(3), docker.Replicas(1))
+//		c, err := docker.RunCluster(t.Context(), docker.Masters(3), docker.Replicas(1), docker.Lab(lab.Strict()))
 //		docker.CleanupContainer(t, c)
 //		if err != nil {
 //			t.Fatal(err)
@@ -38,8 +38,9 @@
 // node starts, after it ends, and whenever you ask a lab or node for a path.
 //
 // testcontainers-go has a reaper that removes the containers of a killed test. If the reaper's image is missing, this package turns the
-// reaper off for the whole process, also for the containers of other modules. Set TESTCONTAINERS_RYUK_DISABLED=false to keep the reaper;
-// its image is then pulled. The reaper can only be turned off before the first call of testcontainers-go, so create networks with
+// reaper off for the whole process, also for the containers of other modules, and logs that once.
+// Set TESTCONTAINERS_RYUK_DISABLED=false to keep the reaper; its image is then pulled.
+// The reaper can only be turned off before the first call of testcontainers-go, so create networks with
 // [NewNetwork], or set the variable to true.
 //
 // If a running node must see a file at once, call its Dir method after writing the file. [Deployment.Container] returns a node's container.

@@ -7,12 +7,13 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/docker"
+	"redislab/lab"
 )
 
 // This example needs Docker. It starts a master, two replicas and three sentinels, and writes to the master.
 func Example() {
 	ctx := context.Background()
-	d, err := docker.RunSentinel(ctx, docker.Replicas(2))
+	d, err := docker.RunSentinel(ctx, docker.Replicas(2), docker.Lab(lab.Strict()))
 	if err != nil {
 		panic(err)
 	}

@@ -14,7 +14,7 @@ var BuildErrors = firstBuildError
 
 // BuildImage makes an image of files on top of base, which is "scratch" or an image's ID. It maps paths in the image to paths here.
 func BuildImage(ctx context.Context, base string, f map[string]string) (string, error) {
-	engine, _, err := openEngine(ctx, false)
+	engine, _, err := openEngine(ctx, settings{})
 	if err != nil {
 		return "", err
 	}

@@ -22,7 +22,7 @@ const loopback = "127.0.0.1"
 // NewNetwork creates a Docker network for [WithNetwork], as network.New of testcontainers-go does. It also works where the reaper's image
 // can't be pulled: testcontainers-go reads its settings only once, so this package must turn the reaper off before any other call.
 func NewNetwork(ctx context.Context, opts ...network.NetworkCustomizer) (*testcontainers.DockerNetwork, error) {
-	engine, _, err := openEngine(ctx, false)
+	engine, _, err := openEngine(ctx, settings{})
 	if err != nil {
 		return nil, err
 	}

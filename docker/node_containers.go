@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"net"
+	"path/filepath"
 	"slices"
 	"sync"
 
@@ -64,6 +65,7 @@ func (p *pod) Start(ctx context.Context, spec lab.LaunchSpec) (proc.Program, err
 }
 
 func (p *pod) startNode(ctx context.Context, spec lab.LaunchSpec) (proc.Program, error) {
+	noteStep(ctx, "starting the container of %s", spec.ID)
 	if err := p.prepareDisk(ctx, spec); err != nil {
 		return nil, err
 	}
@@ -113,7 +115,14 @@ func (p *pod) createNodeContainer(
 ) (*testcontainers.DockerContainer, error) {
 	env := proc.Environment(spec)
 	env[relay.PortVariable] = portOf(spec.Addr)
-	return p.runContainer(ctx, p.image, args, testcontainers.WithNoStart(), testcontainers.WithEnv(env),
+	var opts []testcontainers.ContainerCustomizer
+	for _, c := range p.customizations {
+		if err := c.checkAgainst(env, filepath.Dir(spec.Dir), relayPathInImage, nodePathInImage); err != nil {
+			return nil, fmt.Errorf("WithCustomizers: %w", err)
+		}
+		opts = append(opts, c)
+	}
+	opts = append(opts, testcontainers.WithNoStart(), testcontainers.WithEnv(env),
 		testcontainers.WithName(containerName(spec.ID, p.id)),
 		testcontainers.WithLabels(map[string]string{NodeLabel: spec.ID, podLabel: p.id}),
 		testcontainers.WithConfigModifier(func(c *container.Config) {
@@ -127,6 +136,7 @@ func (p *pod) createNodeContainer(
 			h.PidMode = container.PidMode(p.sharedNamespaceMode())
 			p.folder.mount(h)
 		}))
+	return p.runContainer(ctx, p.image, args, opts...)
 }
 
 func portOf(addr string) string {

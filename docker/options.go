@@ -24,8 +24,10 @@ type settings struct {
 	aliasPrefix                  string
 	copyFiles                    bool // even if containers could mount the lab's folder
 	usesContext                  bool
+	isQuiet                      bool // the caller owns the terminal, so nothing is logged about a start
 	logWriter                    io.Writer
 	reportPull                   func(PullProgress)
+	customizations               []customization
 	labOpts                      []lab.Option
 	err                          error // of an option that cannot be obeyed
 }
@@ -88,6 +90,11 @@ func WithTLS() Option { return func(s *settings) { s.labOpts = append(s.labOpts,
 // WithPassword protects every node that keeps data, as [lab.WithPassword] does. Connection strings contain the password.
 func WithPassword(password string) Option {
 	return func(s *settings) { s.labOpts = append(s.labOpts, lab.WithPassword(password)) }
+}
+
+// Lab passes options, such as [lab.Strict], to the deployment's lab.
+func Lab(opts ...lab.Option) Option {
+	return func(s *settings) { s.labOpts = append(s.labOpts, opts...) }
 }
 
 // WithLogs copies the logs of all nodes to w until the deployment is terminated, each line after its node's name: WithLogs(t.Output()).

@@ -94,6 +94,7 @@ import (
 	%s
 
 	"redislab/docker"
+	"redislab/lab"
 )
 
 func TestExample(t *testing.T) {
@@ -117,8 +118,13 @@ func runGoExample(t *testing.T, registry, imports, block, then string) {
 	cmd := exec.CommandContext(t.Context(), compileStatic(t, "test", "-c", "-vet=off", file), "-test.v")
 	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "TESTCONTAINERS_RYUK_DISABLED=") }) // other tests set it
 	cmd.Env = append(cmd.Env, "TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX="+registry, "TESTCONTAINERS_HOST_OVERRIDE=127.0.0.1")
-	if out, err := cmd.CombinedOutput(); err != nil || !strings.Contains(string(out), "--- PASS: TestExample") {
+	out, err := cmd.CombinedOutput()
+	if err != nil || !strings.Contains(string(out), "--- PASS: TestExample") {
 		t.Fatalf("%v\n%s", err, out)
+	}
+	const notice = "To keep Ryuk on, set TESTCONTAINERS_RYUK_DISABLED=false"
+	if count := strings.Count(string(out), notice); count != 1 {
+		t.Errorf("the output has %q %d times, want once:\n%s", notice, count, out)
 	}
 }
 

@@ -33,9 +33,10 @@ type pod struct {
 	id                 string // the end of the names of the nodes' containers
 	engine             *testcontainers.DockerClient
 	image, helperImage string
-	serverProgram      string       // the server in the image, as the relay's exec takes it
-	server             proc.Server  // which real server that is
-	userNetwork        *userNetwork // nil without WithNetwork
+	serverProgram      string          // the server in the image, as the relay's exec takes it
+	server             proc.Server     // which real server that is
+	userNetwork        *userNetwork    // nil without WithNetwork
+	customizations     []customization // for the nodes
 	folder             sharedFolder
 	nodes              nodeTable
 	stopFollowing      func()
@@ -51,6 +52,7 @@ type pod struct {
 
 func newPod(engine *testcontainers.DockerClient, s settings) *pod {
 	p := &pod{id: randomID(), engine: engine, nodes: nodeTable{byID: map[string]node{}}}
+	p.customizations = s.customizations
 	p.stopFollowing = p.followEngine()
 	p.folder.alwaysCopy = s.copyFiles
 	if s.network != nil {

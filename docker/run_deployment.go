@@ -58,6 +58,8 @@ func runDeployment(ctx context.Context, opts []Option, topology func(settings) l
 	if s.err != nil {
 		return nil, s.err
 	}
+	ctx, end := logSlowStart(ctx)
+	defer end()
 	b, err := openBackend(ctx, s)
 	if err != nil {
 		return nil, err
@@ -79,6 +81,7 @@ func runDeployment(ctx context.Context, opts []Option, topology func(settings) l
 	if s.logWriter != nil {
 		d.stopLogs = new(copyLogs(l, s.logWriter))
 	}
+	noteStep(ctx, "waiting until the nodes are ready")
 	if err := l.WaitReady(ctx); err != nil {
 		return nil, errors.Join(err, d.Close())
 	}
@@ -163,13 +166,21 @@ func (d *Deployment) Terminate(context.Context, ...testcontainers.TerminateOptio
 	return d.Close()
 }
 
-// CleanupContainer terminates a deployment when the test ends, as testcontainers.CleanupContainer does with a container. Call it before
-// you check the error of the start.
+// Bind is [lab.Lab.Bind], and also ends [WithLogs] with the test.
+func (d *Deployment) Bind(t testing.TB) {
+	t.Helper()
+	d.Lab.Bind(t)
+	if d.stopLogs != nil {
+		t.Cleanup(*d.stopLogs) // it runs first, while the logs still exist
+	}
+}
+
+// CleanupContainer terminates a deployment when the test ends, as testcontainers.CleanupContainer does with a
+// container. It also ties the lab to the test, as [lab.Lab.Bind] describes. Call it before you check the error of the
+// start.
 func CleanupContainer(t testing.TB, d *Deployment) {
 	t.Helper()
-	t.Cleanup(func() {
-		if err := d.Terminate(context.Background()); err != nil {
-			t.Error(err)
-		}
-	})
+	if d != nil {
+		d.Bind(t)
+	}
 }
