@@ -200,7 +200,7 @@ func expectWritesRecovered() kit.Check {
 			return "", err
 		}
 		successor := tourSuccessor().In(r)
-		if expect.CiteLastWrite(r, lab.KeyIn(clusterkit.FirstSlot3)) != successor {
+		if expect.CiteLastWrite(r, clusterkit.ProgramKey(clusterkit.FirstSlot3)) != successor {
 			return "", r.Errorf("it has not written to %s yet", "程序还没有写入 %s", successor)
 		}
 		return r.Say("a write to %s", "一次写入到达 %s", successor), nil

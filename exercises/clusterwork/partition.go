@@ -54,7 +54,8 @@ func partitionLesson() kit.Exercise {
 // writeOnMinoritySide starts a program that writes to node-1 from its own side of the network.
 func writeOnMinoritySide(ctx context.Context, r *kit.Run) error {
 	seen := r.Lab.NewObserver(minorityClient)
-	return expect.KeepWriting(ctx, r, seen, seen.Client(r.Lab.MustNode(node1)), time.Second, lab.KeyIn(clusterkit.FirstSlot1))
+	key := clusterkit.ProgramKey(clusterkit.FirstSlot1)
+	return expect.KeepWriting(ctx, r, seen, seen.Client(r.Lab.MustNode(node1)), time.Second, key)
 }
 
 // timeUntilWritesRefused is the time from the partition until the cut-off master refused all writes. It ignores earlier outages, because on a busy

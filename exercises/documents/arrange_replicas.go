@@ -144,7 +144,7 @@ func expectOffsetBehind(replica, other string) kit.Check {
 			if err != nil {
 				return "", err
 			}
-			r.Cite(ctx, fmt.Sprint("master_repl_offset:", behind), r.Say("%s is at %d", "%s 为 %d", other, ahead))
+			r.Cite(ctx, fmt.Sprint("master_repl_offset:", behind), r.Say("%s's offset: %d", "%s 的偏移量：%d", other, ahead))
 			seen := r.Say("%s is at %d, %s at %d", "%s 为 %d，%s 为 %d", other, ahead, replica, behind)
 			return seen, expect.ErrorIf(r, behind >= ahead, "it has missed nothing", "它没有漏掉任何写入")
 		})

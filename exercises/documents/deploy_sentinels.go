@@ -99,7 +99,7 @@ func expectReplicaMarkedDown(replica kit.Role) kit.Check {
 		}
 		fields := replicas[replica.In(r)]
 		seen := "flags: " + fields["flags"]
-		r.Cite(ctx, seen, "")
+		r.Cite(ctx, seen, r.Say("%s's entry", "%s 那一项", replica.In(r)))
 		return seen, expect.ErrorIf(r, !expect.HasFlag(fields, "s_down"), "not s_down yet", "还没有主观下线")
 	}).In(expect.GossipWithin)
 }

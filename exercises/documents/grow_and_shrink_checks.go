@@ -23,7 +23,7 @@ func expectKnownToAll(node kit.Role) kit.Check {
 				return "", r.Errorf("%s does not know %s", "%s 不认识 %s", unaware[0], node)
 			}
 			for _, member := range l.Members {
-				r.CiteFrom(ctx, member, r.Lab.MustNode(id).Addr(), id)
+				r.CiteFrom(ctx, member, r.Lab.MustNode(id).Addr(), r.Say("%s's line", "%s 那一行", id))
 			}
 			return strings.Join(l.Members, ", "), nil
 		})

@@ -119,7 +119,9 @@ func (w newWrite) check() kit.Check {
 			}
 			for _, key := range slices.Sorted(maps.Keys(data)) {
 				if !isOld[entryChecksum(key, data[key])] {
-					return r.Say("new: %q", "新写入：%q", key), nil
+					seen := r.Say("new: %q", "新写入：%q", key)
+					r.Cite(ctx, "", seen)
+					return seen, nil
 				}
 			}
 			return countKeys(r, data), r.Errorf("nothing new since the step began", "这一步开始后没有新的写入")

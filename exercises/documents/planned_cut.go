@@ -113,7 +113,11 @@ func (c plannedCut) expectMadeAndHealed() kit.Check {
 			return "", r.Errorf("it hasn't been cut in this step", "这一步里还没有切断过")
 		}
 		isCut := c.isPartlyMade(r)
-		return cut.Text, expect.ErrorIf(r, isCut, "the link is still cut: send heal", "链路仍然断着：请发送 heal")
+		seen := cut.Text
+		if isFound && !isCut {
+			seen = r.Say("%s, and later its repair", "%s，之后已恢复", cut.Text)
+		}
+		return seen, expect.ErrorIf(r, isCut, "the link is still cut: send heal", "链路仍然断着：请发送 heal")
 	})
 	check.Begin = func(ctx context.Context, r *kit.Run) error {
 		wasCutAtStart.Set(r, c.isPartlyMade(r))

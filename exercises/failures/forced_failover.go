@@ -52,7 +52,8 @@ func cutThenWrite(ctx context.Context, r *kit.Run) error {
 		return err
 	}
 	for range missingWriteCount {
-		if _, err := r.Lab.Ledger().Push(ctx, r.Lab.MustNode(node1).Client(), lab.KeyIn(clusterkit.FirstSlot1)); err != nil {
+		key := clusterkit.ProgramKey(clusterkit.FirstSlot1)
+		if _, err := r.Lab.Ledger().Push(ctx, r.Lab.MustNode(node1).Client(), key); err != nil {
 			return err
 		}
 	}

@@ -29,7 +29,17 @@ func (r *Run) CiteFrom(ctx context.Context, node, part, meaning string) {
 // CiteEarlier is like Cite for a call that was made outside of the check, such as a write of the lesson's program.
 func (r *Run) CiteEarlier(c Citation) {
 	t := r.tracer.Load()
-	t.record(func() { t.trace.Citations = append(t.trace.Citations, c) })
+	t.record(func() {
+		c.Clause = t.clause
+		t.trace.Citations = append(t.trace.Citations, c)
+	})
+}
+
+// NextClause says that the running check's further calls are for the next part of a sentence such as "node-1 is down,
+// and node-2 is a master". Screens show a proof for each part. Like Cite, it does nothing outside of a check.
+func (r *Run) NextClause(ctx context.Context) {
+	t, _ := ctx.Value(tracerKey{}).(*tracer)
+	t.record(func() { t.clause++ })
 }
 
 // CiteSource says that the running check rests on something other than a reply to its own calls. The methods of Run

@@ -32,6 +32,8 @@ type Call struct {
 	Cmd  redis.Cmder // has the arguments and the reply
 	Err  error
 	Raw  bool // it went over a raw connection, not through go-redis
+
+	Clause int // the part of the check's sentence that it is for, from 0; see Run.NextClause
 }
 
 // Source is something other than a go-redis client that a check reads.
@@ -58,6 +60,7 @@ type tracer struct {
 	trace Trace
 	said  []Text // the texts from which the check may have built what it saw
 
+	clause       int
 	latestByNode map[string]Call // under "", the latest of all
 }
 
@@ -77,6 +80,7 @@ func (t *tracer) addCall(c Call) {
 			t.trace.Calls = t.trace.Calls[:maxTracedCalls-1]
 			t.trace.Omitted++
 		}
+		c.Clause = t.clause
 		t.trace.Calls = append(t.trace.Calls, c)
 		t.latestByNode[""], t.latestByNode[c.Node] = c, c
 	})

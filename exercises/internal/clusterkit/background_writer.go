@@ -3,6 +3,7 @@ package clusterkit
 import (
 	"context"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -50,11 +51,21 @@ func StartRedirectedWriter(ctx context.Context, r *kit.Run) error {
 	return KeepWriting(ctx, r, []int{FirstSlot1, FirstSlot2, FirstSlot3}, func(o *redis.ClusterOptions) { o.ClusterStateReloadInterval = time.Hour })
 }
 
+// ProgramKey returns the list in a slot to which a lesson's program writes, such as "orders:2817".
+func ProgramKey(slot int) string {
+	for i := 1; ; i++ {
+		key := "orders:" + strconv.Itoa(i)
+		if lab.SlotOf(key) == slot {
+			return key
+		}
+	}
+}
+
 // KeepWriting starts a program that writes to one key in each of these slots, in turn.
 func KeepWriting(ctx context.Context, r *kit.Run, slots []int, opts ...func(*redis.ClusterOptions)) error {
 	var keys []string
 	for _, slot := range slots {
-		keys = append(keys, lab.KeyIn(slot))
+		keys = append(keys, ProgramKey(slot))
 	}
 	seen := r.Lab.NewObserver()
 	client := seen.ClusterClient(append(opts, func(o *redis.ClusterOptions) {
@@ -76,7 +87,11 @@ func CountLostWrites(ctx context.Context, r *kit.Run) (n int, seen string, err e
 	}
 	now, before := r.Lab.Ledger().Report(), IgnoredWritesVal.Or(r, lab.Report{})
 	n = now.Lost - before.Lost
-	seen = r.Say("%d of %d writes lost", "写入丢失 %d 次，共 %d 次", n, now.Acknowledged-before.Acknowledged)
+	all := now.Acknowledged - before.Acknowledged
+	seen = r.Say("all %d writes found", "%d 次写入全部找到", all)
+	if n != 0 {
+		seen = r.Say("%d of %d writes lost", "写入丢失 %d 次，共 %d 次", n, all)
+	}
 	r.Cite(ctx, "", seen)
 	return n, seen, nil
 }

@@ -52,7 +52,7 @@ func TestChecksOfTheWriter(t *testing.T) {
 	onSixNodes(t, func(t *testing.T, b lessontest.Bench) {
 		noFailures := clusterkit.NoFailedWrites(0)
 		b.Do(clusterkit.StartWriter)
-		b.Holds(clusterkit.NoWritesLost(), "0 of")
+		b.Holds(clusterkit.NoWritesLost(), "all 3 writes found")
 		b.Fails(clusterkit.SomeWritesLost(), "still there")
 		b.Fails(clusterkit.NoFailedWrites(time.Hour), "after the last restart")
 

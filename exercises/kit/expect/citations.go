@@ -25,7 +25,7 @@ func CiteSlotOwner(ctx context.Context, r *kit.Run, slot int, owner string) {
 		for _, s := range ranges {
 			hasSlot := s.Start <= slot && slot <= s.End && len(s.Nodes) > 0
 			if hasSlot && NodeAt(r, s.Nodes[0].Addr) == owner {
-				r.Cite(ctx, fmt.Sprintf("%d-%d %s", s.Start, s.End, s.Nodes[0].Addr), owner)
+				r.Cite(ctx, fmt.Sprintf("%d-%d %s", s.Start, s.End, s.Nodes[0].Addr), r.Say("master: %s", "主节点 %s", owner))
 			}
 		}
 	}
@@ -55,9 +55,10 @@ func CiteMember(ctx context.Context, r *kit.Run, observer string, m *lab.Member)
 	for _, s := range m.Slots {
 		words = append(words, s.String())
 	}
-	meaning := NodeAt(r, m.Addr)
+	node := NodeAt(r, m.Addr)
+	meaning := r.Say("%s's line", "%s 那一行", node)
 	if m.MasterID != "" {
-		meaning = r.Say("%s, replica of %s", "%s，%s 的从节点", meaning, m.MasterID)
+		meaning = r.Say("%s, replica of %s", "%s，%s 的从节点", node, m.MasterID)
 	}
 	r.CiteFrom(ctx, observer, strings.Join(words, " "), meaning)
 }
@@ -117,5 +118,9 @@ func CiteLastWrite(r *kit.Run, key string) (node string) {
 
 // CiteProgramWrite cites a call as a write of the lesson's program.
 func CiteProgramWrite(r *kit.Run, write kit.Call) {
-	r.CiteEarlier(kit.Citation{Call: write, Meaning: kit.T("the program's write", "程序的写入")})
+	meaning := kit.T("the program's write", "程序的写入")
+	if write.Cmd != nil && write.Cmd.Name() == "rpush" && write.Err == nil {
+		meaning = kit.T("list length; sent by the program", "列表长度；由程序写入")
+	}
+	r.CiteEarlier(kit.Citation{Call: write, Meaning: meaning})
 }

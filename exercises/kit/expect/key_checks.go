@@ -41,6 +41,7 @@ func Both(first, second kit.Check) kit.Check {
 		if err != nil {
 			return seen, err
 		}
+		r.NextClause(ctx)
 		also, err := second.Probe(ctx, r)
 		if seen == "" || also == "" {
 			return seen + also, err

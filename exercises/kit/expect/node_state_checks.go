@@ -118,7 +118,7 @@ func Follows(replica, master string) kit.Check {
 			} else if !isAttached(info, m) {
 				return seen, r.Errorf("not attached to %s", "没有连到 %s", m.Addr())
 			}
-			r.Cite(ctx, "master_port:"+info["master_port"]+", master_link_status:up", master)
+			r.Cite(ctx, "master_link_status:up master_port:"+info["master_port"], master)
 			return seen, nil
 		}).In(SyncWithin)
 }

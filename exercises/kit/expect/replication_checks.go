@@ -49,7 +49,7 @@ func InSync(replica, master string) kit.Check {
 			return "", r.Errorf("%s isn't a replica", "%s 不是从节点", replica)
 		}
 		seen := "slave_repl_offset:" + applied
-		r.Cite(ctx, seen, r.Say("%s is at %s", "%s 为 %s", master, sent))
+		r.Cite(ctx, seen, r.Say("%s's offset: %s", "%s 的偏移量：%s", master, sent))
 		isBehind := link != "up" || sent != applied
 		return seen, ErrorIf(r, isBehind, "link %s, offset %s of %s", "连接 %s，偏移量 %s，主节点为 %s", link, applied, sent)
 	}).In(SyncWithin)

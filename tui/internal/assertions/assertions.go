@@ -21,7 +21,7 @@ const (
 	maxReplyLines  = 8
 	maxLineWidth   = 220
 	maxLineBytes   = 4 * maxLineWidth
-	maxArgWidth    = 60
+	maxArgWidth    = 80
 	maxArgs        = 12
 	argsOfLongCall = 2                // of one with more than maxArgs
 	maxItems       = maxLineWidth / 2 // of a list in one line

@@ -25,7 +25,7 @@ func proofsOfLesson(t *testing.T, ex kit.Exercise, lang kit.Lang) (lines []strin
 		for _, step := range report.Steps {
 			for _, result := range step.Results {
 				for _, p := range assertions.ProofsOf(result, lang) {
-					lines = append(lines, p.Line(golden.PlainTheme(), 200))
+					lines = append(lines, p.Line(golden.PlainTheme()))
 				}
 			}
 		}
@@ -42,14 +42,15 @@ func TestChecksNameTheirProofs(t *testing.T) {
 		want   []string
 	}{
 		{tour, kit.En, []string{
-			`node-1 Info\("errorstats"\) → errorstat_MOVED:count=1 // was 0`,
-			`node-1,2,4,5,6 ClusterSlots\(\) → 10923-16383 127.0.0.1:7004 // node-4`,
+			`node-1 Info\("errorstats"\) → errorstat_MOVED:count=1 \(was 0\)`,
+			`node-1,2,4,5,6 ClusterSlots\(\) → 10923-16383 127.0.0.1:7004 \(master: node-4\)`,
 			`the lab's events → voters: node-1, node-2`,
-			`node-4 RPush\(.*\) → \d+ // the program's write`,
+			`node-4 RPush\("orders:\d+", \d+\) → \d+ \(list length; sent by the program\)`,
+			`^LRange calls → all \d+ writes found$`,
 		}},
 		{play.Demo(), kit.Zh, []string{ // the learner has changed the language since
-			`FailoverClient RPush\(.*\) → \d+ // 程序的写入`,
-			`LRange\(.*\) → len \d+ // 缺少 \d+ 次已确认的写入`,
+			`FailoverClient RPush\(.*\) → \d+ \(列表长度；由程序写入\)`,
+			`LRange\(.*\) → \d+ 个元素 \(缺少 \d+ 次已确认的写入\)`,
 		}},
 	} {
 		lines := proofsOfLesson(t, c.lesson, c.lang)

@@ -14,31 +14,59 @@ import (
 	"redislab/tui/widget"
 )
 
-// Proof is a call that has decided a check, and the part of its reply that did. If Call is empty, the check rests on
-// something else: Node then says on what, and Reply what the check found there.
+// Proof is a whole call that has decided a check, and the parts of its reply that did. If Call is empty, it is a plain
+// phrase: Node then says what the check has read, and the only part what it found there.
 type Proof struct {
-	Node, Call, Reply string
-	Note              string // what the reply means, if it doesn't say that itself
+	Node, Call string
+	Parts      []Part
+}
+
+// Part is a piece of a reply.
+type Part struct {
+	Text string // "" if the note says all that is known
+	Note string // what the text means, if it doesn't say that itself
 }
 
 // ProofsOf returns what a check that has passed rests on. That is the calls that it cites, its other calls with short
 // replies, and its sources other than calls. The same call with the same reply is listed once, for all its nodes.
 func ProofsOf(r kit.Result, lang kit.Lang) []Proof {
 	var proofs []Proof
-	for _, c := range callsToShow(r) {
+	calls := callsToShow(r)
+	for _, c := range calls {
 		proofs = addPart(proofs, proofOf(c, r, lang))
 	}
 	proofs = withBaselines(mergeNodes(proofs), r, lang)
-	if len(proofs) > maxProofs { // a series: one call stands for all
-		last := proofs[len(proofs)-1]
-		more := len(r.Trace.Calls) + r.Trace.Omitted - 1
-		last.Note = joinOnce(last.Note, fmt.Sprintf(i18n.AndMoreCallsFmt.For(more).In(lang), more))
-		proofs = []Proof{last}
+	if len(calls) > 0 && (len(proofs) > maxProofs || readsSeveralLists(calls)) {
+		proofs = []Proof{seriesProof(calls[len(calls)-1], r, lang)}
 	}
 	if source, ok := sourceProof(r, lang, len(proofs) > 0); ok {
 		proofs = append(proofs, source)
 	}
 	return proofs
+}
+
+// readsSeveralLists reports whether different calls have got long lists. The length of one of them would prove nothing.
+func readsSeveralLists(calls []kit.Citation) bool {
+	different := map[string]bool{}
+	for _, c := range calls {
+		if c.Part == "" && listLen(c.Cmd) > maxListItems {
+			different[goCall(c.Call)] = true
+		}
+	}
+	return len(different) > 1
+}
+
+// seriesProof sums up calls of which no single one decides, as what the check saw.
+func seriesProof(last kit.Citation, r kit.Result, lang kit.Lang) Proof {
+	seen := ShortenIDs(oneLine(r.SeenIn(lang)))
+	if seen == "" {
+		return proofOf(last, r, lang)
+	}
+	method, _ := methodOf(last.Call)
+	if method == "Do" {
+		method = strings.ToUpper(last.Cmd.FullName())
+	}
+	return Proof{Node: fmt.Sprintf(i18n.SeriesOfCallsFmt.In(lang), oneLine(method)), Parts: []Part{{Text: seen}}}
 }
 
 // maxProofs is how many different calls of a check are shown.
@@ -99,43 +127,62 @@ func proofOf(c kit.Citation, r kit.Result, lang kit.Lang) Proof {
 	if c.Raw {
 		method = "conn.Do"
 	}
-	reply := cmp.Or(c.Part, strings.Join(replyLines(c.Call), " "))
-	if c.Part == "" && listLen(c.Cmd) > maxListItems {
-		reply = fmt.Sprint("len ", listLen(c.Cmd)) // its beginning would prove nothing
-	}
-	note := c.Meaning.In(lang)
-	if reply == unknownPart && note == "" && !c.Before {
-		note = r.SeenIn(lang)
+	text, note := c.Part, c.Meaning.In(lang)
+	switch {
+	case text == unknownPart && !c.Before:
+		text, note = "", cmp.Or(note, r.SeenIn(lang))
+	case text != "":
+	case listLen(c.Cmd) > maxListItems: // its beginning would prove nothing
+		text = fmt.Sprintf(i18n.ListOfItemsFmt.For(listLen(c.Cmd)).In(lang), listLen(c.Cmd))
+	default:
+		text = dialErrorPattern.ReplaceAllString(strings.Join(replyLines(c.Call), " "), "err: ")
 	}
 	return Proof{
 		Node: c.Node, Call: ShortenIDs(oneLine(method + "(" + strings.Join(params, ", ") + ")")),
-		Reply: ShortenIDs(oneLine(reply)), Note: ShortenIDs(oneLine(note)),
+		Parts: []Part{{ShortenIDs(oneLine(text)), ShortenIDs(oneLine(note))}},
 	}
 }
 
-// addPart adds a proof to a list. If the list has that call on that node, the proof's part of the reply joins it.
+// dialErrorPattern matches what stands before the cause of a failed connection. The proof names the node already.
+var dialErrorPattern = regexp.MustCompile(`^err: dial tcp \S+: (connect: )?`)
+
+// maxParts is how many parts of one reply are kept.
+const maxParts = 8
+
+// addPart adds a proof to a list. If the list has that call on that node, the proof's parts join it.
 func addPart(proofs []Proof, p Proof) []Proof {
-	i := slices.IndexFunc(proofs, func(o Proof) bool { return o.Node == p.Node && o.Call == p.Call })
+	i := slices.IndexFunc(proofs, p.isSameCall)
 	if i < 0 {
 		return append(proofs, p)
 	}
-	proofs[i].Reply, proofs[i].Note = joinOnce(proofs[i].Reply, p.Reply), joinOnce(proofs[i].Note, p.Note)
+	parts := slices.Clone(proofs[i].Parts)
+	for _, part := range p.Parts {
+		same := slices.IndexFunc(parts, func(o Part) bool { return o.Text == part.Text })
+		if same >= 0 {
+			parts[same].Note = joinOnce(parts[same].Note, part.Note)
+		} else if len(parts) < maxParts {
+			parts = append(parts, part)
+		}
+	}
+	proofs[i].Parts = parts
 	return proofs
 }
 
-// joinOnce appends a part to a list of parts, unless the list has it.
-func joinOnce(list, part string) string {
-	if list == "" || part == "" || slices.Contains(strings.Split(list, ", "), part) || list == part {
-		return cmp.Or(list, part)
+func (p Proof) isSameCall(o Proof) bool { return o.Node == p.Node && o.Call == p.Call }
+
+// joinOnce appends a note to a list of notes, unless the list has it.
+func joinOnce(list, note string) string {
+	if list == "" || note == "" || slices.Contains(strings.Split(list, "; "), note) {
+		return cmp.Or(list, note)
 	}
-	return widget.Clip(list+", "+part, maxLineBytes)
+	return widget.Clip(list+"; "+note, maxLineBytes)
 }
 
 // mergeNodes lists a call that got the same reply from several nodes once, if it means the same for each.
 func mergeNodes(proofs []Proof) (merged []Proof) {
 	var nodes [][]string
 	for _, p := range proofs {
-		isSame := func(o Proof) bool { return o.Call == p.Call && o.Reply == p.Reply && o.Note == p.Note }
+		isSame := func(o Proof) bool { return o.Call == p.Call && slices.Equal(o.Parts, p.Parts) }
 		same := slices.IndexFunc(merged, isSame)
 		if same < 0 {
 			merged, nodes = append(merged, p), append(nodes, []string{p.Node})
@@ -147,44 +194,6 @@ func mergeNodes(proofs []Proof) (merged []Proof) {
 		merged[i].Node = widget.JoinNames(nodes[i])
 	}
 	return merged
-}
-
-// withBaselines adds what the calls of a comparison replied before the learner's turn.
-func withBaselines(proofs []Proof, r kit.Result, lang kit.Lang) []Proof {
-	var before []Proof
-	for _, c := range r.Trace.Citations {
-		if c.Before {
-			if c.Part == "" && isLong(c.Call) {
-				c.Part = cmp.Or(mentionedLines(c.Call, r), unknownPart)
-			}
-			before = addPart(before, proofOf(c, r, lang))
-		}
-	}
-	for _, b := range mergeNodes(before) {
-		same := slices.IndexFunc(proofs, func(p Proof) bool { return p.Node == b.Node && p.Call == b.Call })
-		if same < 0 {
-			b.Note = i18n.BeforeTheStep.In(lang)
-			proofs = slices.Insert(proofs, 0, b)
-			continue
-		}
-		if b.Reply == unknownPart {
-			continue
-		}
-		was := fmt.Sprintf(i18n.WasBeforeFmt.In(lang), changedValues(b.Reply, proofs[same].Reply))
-		proofs[same].Note = joinOnce(proofs[same].Note, was)
-	}
-	return proofs
-}
-
-// fieldNamePattern matches what stands before a value in INFO, such as "errorstat_MOVED:count=".
-var fieldNamePattern = regexp.MustCompile(`\b[A-Za-z][\w|-]*: ?(?:\w+=)?`)
-
-// changedValues returns an earlier reply without the names of its fields, if the present reply has the same ones.
-func changedValues(before, now string) string {
-	if !slices.Equal(fieldNamePattern.FindAllString(before, -1), fieldNamePattern.FindAllString(now, -1)) {
-		return before
-	}
-	return fieldNamePattern.ReplaceAllString(before, "")
 }
 
 // sourceProof says on what a check rests besides its calls. A check that has neither reads what the lab has recorded.
@@ -202,7 +211,7 @@ func sourceProof(r kit.Result, lang kit.Lang, hasCalls bool) (p Proof, ok bool) 
 	if len(names) == 0 && !hasCalls {
 		names = []string{sourceTexts[kit.FromRecords].short.In(lang)}
 	}
-	return Proof{Node: strings.Join(names, i18n.SourceSeparator.In(lang)), Reply: seen}, len(names) > 0
+	return Proof{Node: strings.Join(names, i18n.SourceSeparator.In(lang)), Parts: []Part{{Text: seen}}}, len(names) > 0
 }
 
 var idPattern = regexp.MustCompile(`\b([0-9a-f]{8})[0-9a-f]{32}\b`)

@@ -14,7 +14,7 @@ import (
 )
 
 func narrowProofLine(r kit.Result) string {
-	return assertions.RecordOf(r).ProofLine(golden.PlainTheme(), kit.En, 76)
+	return strings.Join(assertions.RecordOf(r).ProofLines(golden.PlainTheme(), kit.En, 76), "\n")
 }
 
 func TestProofLineLeavesOutANodeWithAnEqualOldCount(t *testing.T) {
@@ -24,22 +24,24 @@ func TestProofLineLeavesOutANodeWithAnEqualOldCount(t *testing.T) {
 		Calls:     []kit.Call{old, risen},
 		Citations: []kit.Citation{{Call: risen, Part: count, Meaning: kit.T("was 0", "之前为 0")}},
 	}})
-	if want := `node-2 Info("errorstats") → ` + count + " // was 0"; !strings.HasPrefix(got, want) {
-		t.Errorf("ProofLine() = %q, want %q", got, want)
+	if want := `node-2 Info("errorstats") → ` + count + " (was 0)"; !strings.HasPrefix(got, want) {
+		t.Errorf("ProofLines() = %q, want %q", got, want)
 	}
 }
 
 func TestOneLineProvesTheWholeSentence(t *testing.T) {
 	wants := map[string][]string{
 		"documents/replica-messages": {
-			`slave_repl_offset:\d+ // node-1 is at \d+`,
-			`master_link_status:up // node-1`,
+			`slave_repl_offset:\d+ \(node-1's offset: \d+\)`,
+			`master_link_status:up master_port:\d+ \(node-1\)`,
+			`node-1 Info\("stats"\) → sync_partial_ok:1 \(was 0\)`,
+			`role:master; node-1 Ping\(\) → err: connection refused|role:master\nnode-1 Ping`,
 			`node-3: replicaof .*; node-2: none`,
 		},
 		"documents/grow-and-shrink": {
-			`node-1,2,3 .* // 5461 \+ 5462 \+ 5461 slots`,
-			`node-4,5,6 .* // of node-\d, node-\d, node-\d`,
-			`node-1,2,3,4,5,6,7 ClusterNodes.* // node-7`,
+			`node-1,2,3 .* \(5461\+5462\+5461 = 16384 slots\)`,
+			`node-4,5,6 .*\s.*\(replicating node-\d, node-\d, node-\d\)`,
+			`node-1,2,3,4,5,6,7 ClusterNodes.* \(node-7's line\)`,
 		},
 		"documents/cluster-messages": {`node-1,2,3,4,5 .*cluster_known_nodes:5`},
 	}

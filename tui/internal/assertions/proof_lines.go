@@ -1,84 +1,86 @@
 package assertions
 
 import (
+	"cmp"
+	"slices"
 	"strings"
-
-	"github.com/charmbracelet/x/ansi"
 
 	"redislab/tui/widget"
 )
 
-// Line returns the proof in one line of at most width cells. If it is longer, the call and the reply share the room.
-func (p Proof) Line(t *widget.Theme, width int) string {
-	if p.Call == "" {
-		return widget.Truncate(p.fromSource(t), width)
+// Line returns the whole proof in one line.
+func (p Proof) Line(t *widget.Theme) string {
+	switch {
+	case p.Call != "":
+		return p.question(t) + " → " + p.answer(t)
+	case p.Parts[0].Text == "":
+		return t.Faint.Render(p.Node)
 	}
-	const arrow = " → "
-	room, result := width-widget.Width(p.Node+" "+arrow), p.result(t)
-	call := shortenCall(p.Call, max(1, room*2/3, room-widget.Width(result)))
-	return widget.Truncate(p.Node+" "+t.Accent.Render(call)+arrow+result, width)
+	return t.Faint.Render(p.Node+" →") + " " + p.Parts[0].Text
 }
 
-// abridged returns a proof that is wider than width without what proves nothing: the host that all nodes share, and the
-// arguments of a call whose reply names its fields.
-func (p Proof) abridged(t *widget.Theme, width int) Proof {
-	if p.fits(t, width) {
-		return p
+// maxAnswerLines is how many lines of its own a reply may take.
+const maxAnswerLines = 2
+
+// Lines returns the proof in lines of at most width cells. It never cuts the call, and only the end of a long reply.
+func (p Proof) Lines(t *widget.Theme, width int) []string {
+	line := lineWithin(t, width, p)
+	switch {
+	case line != "":
+		return []string{line}
+	case p.Call == "":
+		return firstLines(widget.WrapLines(p.Line(t), width), 1+maxAnswerLines, width)
 	}
-	p.Reply = strings.ReplaceAll(p.Reply, "127.0.0.1", "…")
-	method, _, _ := strings.Cut(p.Call, "(")
-	if method == "Info" || method == "ConfigGet" {
-		p.Call = method + "(…)"
+	answer := firstLines(widget.WrapLines(p.answer(t), width-2), maxAnswerLines, width-2)
+	return slices.Concat(widget.WrapLines(p.question(t), width), widget.Indent("→ ", answer))
+}
+
+func firstLines(lines []string, n, width int) []string {
+	if len(lines) <= n {
+		return lines
+	}
+	return append(lines[:n-1], widget.Truncate(lines[n-1]+" …", width))
+}
+
+// lineWithin returns whole proofs in one line, or "" if they are wider than width. To make them fit, it leaves out the
+// host that all nodes share.
+func lineWithin(t *widget.Theme, width int, proofs ...Proof) string {
+	var whole, withoutHost []string
+	for _, p := range proofs {
+		whole = append(whole, p.Line(t))
+		withoutHost = append(withoutHost, p.withoutHost().Line(t))
+	}
+	for _, lines := range [][]string{whole, withoutHost} {
+		line := strings.Join(lines, "; ")
+		if widget.Width(line) <= width {
+			return line
+		}
+	}
+	return ""
+}
+
+func (p Proof) withoutHost() Proof {
+	p.Parts = slices.Clone(p.Parts)
+	for i, part := range p.Parts {
+		p.Parts[i].Text = strings.ReplaceAll(part.Text, "127.0.0.1:", ":")
 	}
 	return p
 }
 
-func (p Proof) fits(t *widget.Theme, width int) bool {
-	return widget.Width(p.Node+" "+p.Call+" → "+p.result(t)) <= width
-}
+func (p Proof) question(t *widget.Theme) string { return p.Node + " " + t.Accent.Render(p.Call) }
 
-// maxProofLines is how many lines a proof may take.
-const maxProofLines = 3
-
-// Lines is like Line, but moves the reply to further lines rather than shorten it.
-func (p Proof) Lines(t *widget.Theme, width int) []string {
-	var lines []string
-	switch {
-	case p.Call == "":
-		lines = widget.WrapLines(p.fromSource(t), width)
-	case p.fits(t, width):
-		return []string{p.Line(t, width)}
-	default:
-		call := p.Node + " " + t.Accent.Render(shortenCall(p.Call, width-widget.Width(p.Node)-1))
-		lines = append([]string{call}, widget.Indent("→ ", widget.WrapLines(p.result(t), width-2))...)
+// answer returns the parts of the reply. Their notes are faint, so that nobody takes them for Redis's words.
+func (p Proof) answer(t *widget.Theme) string {
+	var parts []string
+	for _, part := range p.Parts {
+		switch {
+		case part.Text == "":
+			parts = append(parts, t.Faint.Render(cmp.Or(part.Note, unknownPart)))
+		case part.Note == "":
+			parts = append(parts, t.Bold.Render(part.Text))
+		default:
+			parts = append(parts, t.Bold.Render(part.Text)+t.Faint.Render(" ("+part.Note+")"))
+		}
 	}
-	if last := maxProofLines - 1; len(lines) > maxProofLines {
-		return append(lines[:last], widget.Truncate(lines[last]+" …", width))
-	}
-	return lines
-}
-
-// fromSource returns a proof that has no call.
-func (p Proof) fromSource(t *widget.Theme) string {
-	if p.Reply == "" {
-		return t.Faint.Render(p.Node)
-	}
-	return t.Faint.Render(p.Node+" →") + " " + p.Reply
-}
-
-// result returns the reply, and the note as a comment, so that nobody takes it for Redis's words.
-func (p Proof) result(t *widget.Theme) string {
-	if p.Note == "" {
-		return t.Bold.Render(p.Reply)
-	}
-	return t.Bold.Render(p.Reply) + t.Faint.Render(" // "+p.Note)
-}
-
-// shortenCall cuts the middle out of a call that is wider than width, since its last arguments often matter.
-func shortenCall(call string, width int) string {
-	if widget.Width(call) <= width {
-		return call
-	}
-	end := ansi.TruncateLeft(call, widget.Width(call)-width/3, "")
-	return widget.Truncate(call, width-widget.Width(end)) + end
+	return strings.Join(parts, ", ")
 }

@@ -42,7 +42,7 @@ func TestProofs(t *testing.T) {
 			kit.Trace{Calls: []kit.Call{info1, info2}, Citations: []kit.Citation{
 				{Call: info2, Part: "role:slave", Meaning: kit.T("a replica", "从节点")},
 			}},
-			"", `node-2 Info("all") → role:slave // a replica`,
+			"", `node-2 Info("all") → role:slave (a replica)`,
 		},
 		{
 			"nodes that agree",
@@ -54,10 +54,14 @@ func TestProofs(t *testing.T) {
 			kit.Trace{Calls: []kit.Call{info1}, Citations: []kit.Citation{
 				{Call: earlier, Part: "errorstat_MOVED:count=2", Before: true}, {Call: info1, Part: "errorstat_MOVED:count=3"},
 			}},
-			"", `node-1 Info("all") → errorstat_MOVED:count=3 // was 2`,
+			"", `node-1 Info("all") → errorstat_MOVED:count=3 (was 2)`,
 		},
-		{"no line is guessed", kit.Trace{Calls: []kit.Call{info1}}, "1 is up", `node-1 Info("all") → … // 1 is up`},
-		{"a series", kit.Trace{Calls: series}, "", `node-1 Get("k8") → "v" // 8 more calls`},
+		{"no line is guessed", kit.Trace{Calls: []kit.Call{info1}}, "1 is up", `node-1 Info("all") → 1 is up`},
+		{"a series", kit.Trace{Calls: series}, "all 9 keys found", "Get calls → all 9 keys found"},
+		{"what has changed comes first", kit.Trace{Calls: []kit.Call{get, info1}, Citations: []kit.Citation{
+			{Call: earlier, Part: "a:1", Before: true}, {Call: earlier, Part: "b:1", Before: true},
+			{Call: info1, Part: "a:1"}, {Call: info1, Part: "b:2"},
+		}}, "", `node-1 Get("foo") → "bar"` + "\n" + `node-1 Info("all") → b:2 (was 1), a:1`},
 		{
 			"events besides a call",
 			kit.Trace{Calls: []kit.Call{get}, Sources: []kit.Source{kit.FromEvents}}, "2 votes",
@@ -73,7 +77,7 @@ func TestProofs(t *testing.T) {
 			c.trace.Seen = kit.T(c.seen, c.seen)
 			var lines []string
 			for _, p := range assertions.ProofsOf(kit.Result{Trace: c.trace}, kit.En) {
-				lines = append(lines, p.Line(golden.PlainTheme(), 76))
+				lines = append(lines, p.Line(golden.PlainTheme()))
 			}
 			if got := strings.Join(lines, "\n"); got != c.want {
 				t.Errorf("proofs = %q, want %q", got, c.want)
@@ -82,12 +86,19 @@ func TestProofs(t *testing.T) {
 	}
 }
 
-func TestLongCallKeepsItsLastArguments(t *testing.T) {
+func TestANarrowProofKeepsItsWholeCall(t *testing.T) {
 	p := assertions.Proof{
-		Node: "node-3", Call: `Do("SENTINEL", "IS-MASTER-DOWN-BY-ADDR", "127.0.0.1", "9001", "7", "bob")`, Reply: `"a"`,
+		Node: "node-3", Call: `Do("SENTINEL", "MASTER", "mymaster")`,
+		Parts: []assertions.Part{{Text: "127.0.0.1:9001", Note: "node-1"}},
 	}
-	want := `node-3 Do("SENTINEL", "IS-MASTER-DOWN-BY-ADDR", …, "9001", "7", "bob") → "a"`
-	if got := p.Line(golden.PlainTheme(), 76); got != want {
-		t.Errorf("line = %q, want %q", got, want)
+	for width, want := range map[int]string{
+		76: `node-3 Do("SENTINEL", "MASTER", "mymaster") → 127.0.0.1:9001 (node-1)`,
+		62: `node-3 Do("SENTINEL", "MASTER", "mymaster") → :9001 (node-1)`,
+		36: `node-3 Do("SENTINEL", "MASTER",|"mymaster")|→ 127.0.0.1:9001 (node-1)`,
+	} {
+		got := strings.Join(p.Lines(golden.PlainTheme(), width), "|")
+		if got != want {
+			t.Errorf("lines of %d cells = %q, want %q", width, got, want)
+		}
 	}
 }

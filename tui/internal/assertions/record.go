@@ -1,7 +1,6 @@
 package assertions
 
 import (
-	"slices"
 	"strings"
 	"time"
 
@@ -22,7 +21,7 @@ type Record struct {
 
 	awaited      string
 	proofs       map[kit.Lang][]Proof
-	mainProof    int // an index into these
+	mainProofs   map[kit.Lang][]Proof // one for each clause of the sentence
 	calls        []recordedCall
 	omittedCalls int
 	sources      []kit.Source
@@ -42,65 +41,34 @@ func RecordOf(r kit.Result) Record {
 	r.Trace.Seen = kit.T(ClipSeen(r.SeenIn(kit.En)), ClipSeen(r.SeenIn(kit.Zh)))
 	record := Record{
 		Step: r.Step, Check: r.Check, OK: r.OK, Seen: r.Trace.Seen, Took: r.Took, Overload: r.Overload,
-		awaited: r.Awaited, proofs: map[kit.Lang][]Proof{}, omittedCalls: r.Trace.Omitted, sources: r.Trace.Sources,
+		awaited: r.Awaited, omittedCalls: r.Trace.Omitted, sources: r.Trace.Sources,
+		proofs: map[kit.Lang][]Proof{}, mainProofs: map[kit.Lang][]Proof{},
 	}
 	for _, lang := range kit.Langs() {
 		record.proofs[lang] = ProofsOf(r, lang)
+		record.mainProofs[lang] = mainProofsOf(r, lang)
 	}
-	record.mainProof = mainProofOf(r, record.proofs[kit.En])
 	for _, c := range r.Trace.Calls {
 		record.calls = append(record.calls, recordCall(c, r.Check+" "+r.Awaited+" "+ClipSeen(r.Seen)))
 	}
 	return record
 }
 
-// mainProofOf returns the index of the first call that the check cites, or else of its last call. Earlier calls may be
-// part of a search, and contradict the sentence on their own.
-func mainProofOf(r kit.Result, proofs []Proof) (index int) {
-	for _, c := range r.Trace.Citations {
-		cited := proofOf(c, r, kit.En)
-		isCited := func(p Proof) bool {
-			return p.Call == cited.Call && strings.Contains(p.Reply, cited.Reply) && strings.Contains(p.Note, cited.Note)
-		}
-		i := slices.IndexFunc(proofs, isCited)
-		if i >= 0 && !c.Before {
-			return i
-		}
+// ProofLines returns the main proofs in lines of at most width cells.
+func (r Record) ProofLines(t *widget.Theme, lang kit.Lang, width int) (lines []string) {
+	line := r.ShortProof(t, lang, width)
+	if line != "" {
+		return []string{line}
 	}
-	for i, p := range proofs {
-		if p.Call != "" {
-			index = i
-		}
+	for _, p := range r.mainProofs[lang] {
+		lines = append(lines, p.Lines(t, width)...)
 	}
-	return index
+	return lines
 }
 
-// ProofLine returns the main proof in at most width cells.
-func (r Record) ProofLine(t *widget.Theme, lang kit.Lang, width int) string {
-	return r.main(lang).abridged(t, width).Line(t, width)
-}
-
-// ShortProof returns the main proof to stand beside its check's sentence, or else only the part of the reply that has
-// decided. It returns "" if that part would add nothing to the sentence, or is wider than width.
-func (r Record) ShortProof(t *widget.Theme, lang kit.Lang, sentence string, width int) string {
-	p := r.main(lang).abridged(t, width)
-	if p.Call != "" && p.fits(t, width) {
-		return p.Line(t, width)
-	}
-	if p.Reply == unknownPart || strings.Contains(sentence, p.Reply) {
-		return ""
-	}
-	for _, part := range []string{p.result(t), t.Bold.Render(p.Reply)} {
-		if widget.Width(part) <= width {
-			return part
-		}
-	}
-	return ""
-}
-
-func (r Record) main(lang kit.Lang) Proof {
-	proofs := r.proofs[lang]
-	return proofs[min(r.mainProof, len(proofs)-1)]
+// ShortProof returns the main proofs in one line, or "" if they are wider than width.
+func (r Record) ShortProof(t *widget.Theme, lang kit.Lang, width int) string {
+	return lineWithin(t, width, r.mainProofs[lang]...)
 }
 
 // recordCall prefers the lines of the reply that the check's texts mention.

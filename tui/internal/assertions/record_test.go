@@ -28,11 +28,11 @@ func TestARecordIsSmallWhateverTheReply(t *testing.T) {
 	mget := redis.NewSliceCmd(t.Context(), append([]any{"mget"}, many...)...)
 	mget.SetVal(many)
 	for want, cmd := range map[string]redis.Cmder{
-		`"k", …) → len 5000`: mget,
-		`→ "值值`:              do(big, "get", big),
-		"→ [值值":              do([]any{big, many}, "lrange"),
-		"4992":               do(fields, "hgetall"),
-		"9992":               do(strings.Repeat("a\n", 2*count), "get"),
+		`"k", …) → 5000 items`: mget,
+		`→ "值值`:                do(big, "get", big),
+		"→ [值值":                do([]any{big, many}, "lrange"),
+		"4992":                 do(fields, "hgetall"),
+		"9992":                 do(strings.Repeat("a\n", 2*count), "get"),
 	} {
 		call, theme := kit.Call{Node: "node-1", Cmd: cmd}, golden.PlainTheme()
 		trace := kit.Trace{Calls: []kit.Call{call}, Citations: []kit.Citation{{Call: call}}}
@@ -41,7 +41,7 @@ func TestARecordIsSmallWhateverTheReply(t *testing.T) {
 		if size > 8<<10 {
 			t.Errorf("%s: the record has %d bytes, want at most 8 kB", cmd.Name(), size)
 		}
-		shown := fmt.Sprint(record.Proofs(kit.En)[0].Line(theme, 200), record.Lines(theme, kit.En, "", ""))
+		shown := fmt.Sprint(record.Proofs(kit.En)[0].Line(theme), record.Lines(theme, kit.En, "", ""))
 		if !strings.Contains(shown, want) {
 			t.Errorf("%s: want %q in %s", cmd.Name(), want, shown)
 		}
@@ -56,8 +56,8 @@ func TestTheProofLineIsTheCitedCall(t *testing.T) {
 		calls = append(calls, kit.Call{Node: fmt.Sprint("node-", i+1), Cmd: cmd})
 	}
 	trace := kit.Trace{Calls: calls, Citations: []kit.Citation{{Call: calls[1]}}}
-	got := assertions.RecordOf(kit.Result{OK: true, Trace: trace}).ProofLine(golden.PlainTheme(), kit.En, 80)
+	got := assertions.RecordOf(kit.Result{OK: true, Trace: trace}).ShortProof(golden.PlainTheme(), kit.En, 80)
 	if want := `node-2 Get("k") → "yes"`; got != want {
-		t.Errorf("ProofLine() = %q, want %q", got, want)
+		t.Errorf("ShortProof() = %q, want %q", got, want)
 	}
 }

@@ -149,7 +149,7 @@ func (o Offer) size() (n int) {
 	return n
 }
 
-// Check is a check that has passed: its whole sentence, and one line of its proof.
+// Check is a check that has passed: its whole sentence, and its proof.
 type Check struct {
 	Name   kit.Text
 	Result assertions.Record
@@ -157,7 +157,7 @@ type Check struct {
 
 // Lines implements Entry.
 func (c Check) Lines(s Style) []string {
-	return append(c.sentence(s), "  "+c.Result.ProofLine(s.Theme, s.Lang, s.Width-2))
+	return append(c.sentence(s), widget.Indent("  ", c.Result.ProofLines(s.Theme, s.Lang, s.Width-2))...)
 }
 
 func (c Check) sentence(s Style) []string {

@@ -46,9 +46,10 @@ type item struct {
 }
 
 type layout struct {
-	style    Style
-	lines    []string
-	hasReply bool // a command's lines include its reply
+	style     Style
+	lines     []string
+	hasReply  bool // a command's lines include its reply
+	proofRows int  // of a check: how many of the last lines are only its proof
 }
 
 // Log is a transcript, and the reader's place in it.

@@ -10,6 +10,8 @@ type reader struct {
 
 	unread    place // from here up to unreadEnd, lines must still be shown
 	unreadEnd ID
+
+	presented, presentedEnd ID // the entries of the latest Present, read or not
 }
 
 func (r *reader) moveTo(top place, hasScrolled bool) {
@@ -30,6 +32,7 @@ func (l *Log) Follow() { l.reader.moveTo(theEnd, false) }
 func (l *Log) Present(from ID) {
 	r := &l.reader
 	r.unread, r.unreadEnd = place{entry: from}, l.Next()
+	r.presented, r.presentedEnd = from, l.Next()
 	if !r.hasScrolled {
 		r.moveTo(r.unread, false)
 	}

@@ -13,7 +13,7 @@ type folding int
 
 const (
 	foldsNothing folding = iota
-	foldsProofs          // a proof joins its check's line
+	foldsProofs          // a proof joins its check's line if it fits there whole
 	foldsReplies         // a short reply joins its command's line, and IDs and a log's times are left out
 )
 
@@ -28,6 +28,30 @@ func (l *Log) foldingFor(f Frame) folding {
 		f.folding++
 	}
 	return f.folding
+}
+
+// lastProofFor returns the last check that keeps the rows of its proof, if leaving out the later ones saves the reader
+// a page turn. Otherwise it returns 0. A step's first check always keeps its proof.
+func (l *Log) lastProofFor(f Frame) ID {
+	r := l.reader
+	if f.folding < foldsReplies || l.lastCheck < r.presented || l.lastCheck >= r.presentedEnd {
+		return 0
+	}
+	from := r.presented
+	if _, isCommand := l.Entry(from).(Command); isCommand && !l.hasReplyInLine(from, f) {
+		from++ // the reader has just sent that line
+	}
+	for f.proofsUpTo = l.lastCheck; f.proofsUpTo >= from; f.proofsUpTo-- {
+		if _, isCheck := l.Entry(f.proofsUpTo).(Check); !isCheck {
+			break
+		}
+		rows := l.rowsFrom(place{entry: from}, 2*f.Height+1, f)
+		rows = slices.DeleteFunc(rows, func(x row) bool { return x.entry >= r.presentedEnd })
+		if fitTightly(rows, f.Height) {
+			return f.proofsUpTo
+		}
+	}
+	return 0
 }
 
 func (l *Log) hasChecksOnPage() bool { return l.lastCheck != 0 && l.lastCheck >= l.reader.page }
@@ -48,7 +72,11 @@ func (l *Log) foldedLines(id ID, f Frame) (lines []string, ok bool) {
 	}
 	switch l.Entry(id).(type) {
 	case Check:
-		return l.shortLayout(id, f.Style).lines, true
+		short := l.shortLayout(id, f.Style)
+		if f.proofsUpTo != 0 && id > f.proofsUpTo {
+			return short.lines[:len(short.lines)-short.proofRows], true
+		}
+		return short.lines, true
 	case Command, reply:
 		if l.hasReplyInLine(id-1, f) {
 			return nil, true
@@ -76,6 +104,7 @@ func (l *Log) shortLayout(id ID, s Style) layout {
 	switch e := it.entry.(type) {
 	case Check:
 		it.short.lines = e.withProofInLine(s)
+		it.short.proofRows = len(it.short.lines) - len(e.sentence(s))
 	case Command:
 		e.Line = assertions.ShortenIDs(widget.Clip(e.Line, maxCommandBytes))
 		r, _ := l.Entry(id + 1).(reply)
@@ -86,15 +115,16 @@ func (l *Log) shortLayout(id ID, s Style) layout {
 	return it.short
 }
 
-// withProofInLine returns the check's sentence, and as much of its proof as the last line has room for.
+// withProofInLine returns the check's sentence, with its proof on the last line if that has room for all of it.
 func (c Check) withProofInLine(s Style) []string {
 	const separator = " · "
 	lines := c.sentence(s)
 	last := &lines[len(lines)-1]
-	proof := c.Result.ShortProof(s.Theme, s.Lang, c.Name.In(s.Lang), s.Width-widget.Width(*last+separator))
-	if proof != "" {
-		*last += s.Theme.Faint.Render(separator) + proof
+	proof := c.Result.ShortProof(s.Theme, s.Lang, s.Width-widget.Width(*last+separator))
+	if proof == "" {
+		return c.Lines(s)
 	}
+	*last += s.Theme.Faint.Render(separator) + proof
 	return lines
 }
 

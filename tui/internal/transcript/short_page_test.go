@@ -24,18 +24,22 @@ func TestAShortPageFoldsNoMoreThanItMust(t *testing.T) {
 	l.Add(checkOf("it holds", "2 votes"))
 	for height, want := range map[int]string{
 		7: "a|> SET k v|OK|> INCR k|(error) ERR|✓ it holds|  the lab's events → 2 votes",
-		6: "a|> SET k v|OK|> INCR k|(error) ERR|✓ it holds · 2 votes",
-		5: "a|> SET k v → OK|> INCR k|(error) ERR|✓ it holds · 2 votes",
-		4: "> SET k v → OK|> INCR k|(error) ERR|✓ it holds · 2 votes",
+		6: "a|> SET k v|OK|> INCR k|(error) ERR|✓ it holds · the lab's events → 2 votes",
+		5: "a|> SET k v → OK|> INCR k|(error) ERR|✓ it holds · the lab's events → 2 votes",
+		4: "> SET k v → OK|> INCR k|(error) ERR|✓ it holds · the lab's events → 2 votes",
 	} {
 		wantWindow(t, l.Window(frame(height)), want, false)
 	}
 }
 
-func TestAFoldedProofIsWholeAndNew(t *testing.T) {
-	l := New()
-	l.Add(checkOf("it says role:master", "role:master"), checkOf("it holds", "a proof that is too long for this line"))
-	wantWindow(t, l.Window(frame(2)), "✓ it says role:master|✓ it holds", false)
+func TestAProofIsLeftOutOnlyToSaveAPageTurn(t *testing.T) {
+	const first, second = "✓ the first check holds|  the lab's events → 2 votes", "✓ the second check holds"
+	const secondProof = "|  the lab's events → 3 votes"
+	for height, want := range map[int]string{4: first + "|" + second + secondProof, 3: first + "|" + second, 2: first} {
+		l := New()
+		l.Present(l.Add(checkOf("the first check holds", "2 votes"), checkOf("the second check holds", "3 votes")))
+		wantWindow(t, l.Window(frame(height)), want, height == 2)
+	}
 }
 
 func TestAShortPageLeavesOutIDsAndLogTimes(t *testing.T) {
@@ -43,7 +47,7 @@ func TestAShortPageLeavesOutIDsAndLogTimes(t *testing.T) {
 	l.Add(Command{"> ", "FORGET " + strings.Repeat("a1", 20)})
 	l.Reply(logLine("*", "Loading") + logLine("*", "Done"))
 	l.Add(checkOf("it holds", "1"))
-	wantWindow(t, l.Window(frame(4)), "> FORGET a1a1a1a1…|… Loading|… Done|✓ it holds · 1", false)
+	wantWindow(t, l.Window(frame(4)), "> FORGET a1a1a1a1…|… Loading|… Done|✓ it holds · the lab's events → 1", false)
 }
 
 func TestAReplyInItsCommandsLineIsRead(t *testing.T) {
@@ -52,9 +56,9 @@ func TestAReplyInItsCommandsLineIsRead(t *testing.T) {
 	l.Reply("(nil)")
 	l.Add(checkOf("one", "1"), checkOf("two", "2"))
 	l.Present(command)
-	wantWindow(t, l.Window(f), "> GET k → (nil)|✓ one · 1", true)
+	wantWindow(t, l.Window(f), "> GET k → (nil)|✓ one · the lab's events → 1", true)
 	l.Window(f).ReadOn()
-	wantWindow(t, l.Window(f), "✓ one · 1|✓ two · 2", false)
+	wantWindow(t, l.Window(f), "✓ one · the lab's events → 1|✓ two · the lab's events → 2", false)
 }
 
 func TestAFoldedListOfNodesKeepsIDsAndSlotsForATask(t *testing.T) {

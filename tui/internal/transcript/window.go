@@ -16,7 +16,9 @@ type Frame struct {
 	// a question.
 	Ending []string
 
-	folding folding // Log.Window chooses it
+	// Log.Window chooses these.
+	folding    folding
+	proofsUpTo ID // later checks give up a proof that needs rows of its own; 0 if none does
 }
 
 // place is a line of an entry.
@@ -52,6 +54,7 @@ type Window struct {
 func (l *Log) Window(f Frame) Window {
 	f.Height = max(1, f.Height)
 	f.folding = l.foldingFor(f)
+	f.proofsUpTo = l.lastProofFor(f)
 	rows, next := l.visibleRows(f)
 	end := place{entry: l.Next()}
 	w := Window{log: l, frame: f, from: end, last: end, next: next}
