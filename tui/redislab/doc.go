@@ -54,7 +54,7 @@
 //	COMMAND | head [-n N]                   the first lines; tail gives the last ones
 //	echo yes | COMMAND                      answers to a program's questions; printf works too
 //	echo LINE > node-1/redis.conf           replaces a configuration; >> adds to it
-//	700{1..6}                               a range
+//	700{1..6}                               a range; those of one line yield at most 16,384 words
 //	for port in {7001..7006};do ...;done    a loop
 //
 // # The playground

@@ -28,7 +28,10 @@ func Programs() []string {
 	return []string{"redis-cli", "redis-server", "redis-sentinel", "redis-check-aof", "redis-check-rdb", "cat", "ls", "echo", "printf"}
 }
 
-const maxLoopRuns = 100
+const (
+	maxLoopRuns   = 100
+	maxRangeWords = 16384 // that the ranges of one line yield: a word for each slot
+)
 
 var (
 	promptPattern = regexp.MustCompile(`^\s*(?:(?:[\w.-]+@[\w.-]+: ?[^\s$#]*|\[[\w.-]+@[^\]]*\])[$#]\s*|[$#%]\s+)?`)
@@ -63,20 +66,21 @@ func Parse(line string) (calls []Call, err error) {
 	if loop == nil && strings.HasPrefix(line, "for ") {
 		return nil, say.Errorf("write a loop as: for i in {1..3}; do COMMAND; done", "循环请写成：for i in {1..3}; do 命令; done")
 	}
+	ranges := new(rangeExpander)
 	if loop == nil {
-		c, err := parseCall(line)
+		c, err := parseCall(line, ranges)
 		return []Call{c}, err
 	}
-	values, err := expandRanges(strings.Fields(loop[2]))
+	values, err := new(rangeExpander).expand(strings.Fields(loop[2]))
 	if err != nil {
 		return nil, err
 	}
 	if len(values) > maxLoopRuns {
-		return nil, errLongRange()
+		return nil, say.Errorf("a loop can run at most %d times here", "这里的循环最多执行 %d 次", maxLoopRuns)
 	}
 	variable := regexp.MustCompile(`\$(\{` + loop[1] + `\}|` + loop[1] + `\b)`)
 	for _, value := range values {
-		c, err := parseCall(variable.ReplaceAllString(loop[3], value))
+		c, err := parseCall(variable.ReplaceAllString(loop[3], value), ranges)
 		if err != nil {
 			return nil, err
 		}
@@ -85,8 +89,11 @@ func Parse(line string) (calls []Call, err error) {
 	return calls, nil
 }
 
-// expandRanges turns each unquoted word with a range, such as 700{1..3}, into one word for each number.
-func expandRanges(words []string) (out []string, err error) {
+// rangeExpander expands the ranges of one line.
+type rangeExpander struct{ words int } // that ranges have yielded so far
+
+// expand turns each unquoted word with a range, such as 700{1..3}, into one word for each number.
+func (e *rangeExpander) expand(words []string) (out []string, err error) {
 	for _, word := range words {
 		found := rangePattern.FindStringSubmatch(word)
 		if found == nil {
@@ -95,18 +102,22 @@ func expandRanges(words []string) (out []string, err error) {
 		}
 		first, _ := strconv.Atoi(found[2]) // the pattern takes only digits
 		last, _ := strconv.Atoi(found[3])
-		if last < first || len(out)+last-first >= maxLoopRuns {
-			return nil, errLongRange()
+		if last < first {
+			return nil, say.Errorf("a range must count upwards here: {%d..%d}", "这里的范围必须从小到大：{%d..%d}", last, first)
+		}
+		e.words += last - first + 1
+		if e.words > maxRangeWords {
+			return nil, say.Errorf("the ranges of one line can yield at most %d words: split the line",
+				"一行中的范围最多展开成 %d 个词：请分成几行", maxRangeWords)
+		}
+		if (last-first+1)*(len(found[1])+len(found[4])) > maxLineBytes {
+			return nil, say.Errorf("this word is too long for so large a range", "这个词太长，不能配这么大的范围")
 		}
 		for i := first; i <= last; i++ {
 			out = append(out, found[1]+strconv.Itoa(i)+found[4])
 		}
 	}
 	return out, nil
-}
-
-func errLongRange() error {
-	return say.Errorf("a loop or range must count upwards, at most %d times", "循环或范围必须从小到大，最多 %d 次", maxLoopRuns)
 }
 
 func errNotAShell(what string) error {
@@ -139,7 +150,7 @@ func adviceFor(program string) say.Text {
 	return say.Text{}
 }
 
-func parseCall(line string) (c Call, err error) {
+func parseCall(line string, ranges *rangeExpander) (c Call, err error) {
 	tokens := slices.DeleteFunc(tokenPattern.FindAllString(line, -1), func(t string) bool { return t[0] == '#' })
 	if n := len(tokens); n > 1 && tokens[n-1] == "&" {
 		tokens = tokens[:n-1]
@@ -147,7 +158,7 @@ func parseCall(line string) (c Call, err error) {
 	if n := len(tokens); n > 2 && tokens[n-2][0] == '>' {
 		c.Redirect, c.File, tokens = tokens[n-2], unquote(tokens[n-1]), tokens[:n-2]
 	}
-	if tokens, err = expandRanges(tokens); err != nil {
+	if tokens, err = ranges.expand(tokens); err != nil {
 		return c, err
 	}
 	stages, err := splitPipeline(tokens)

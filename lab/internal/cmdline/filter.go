@@ -126,7 +126,7 @@ func CutStages(line string) (command string, stages []Stage, err error) {
 	token := func(i int) string { return line[spans[i][0]:spans[i][1]] }
 	for i := 1; i+1 < len(spans); i++ {
 		if token(i) == "|" && isStage(token(i+1)) {
-			piped, err := parseCall("cat " + line[spans[i][0]:])
+			piped, err := parseCall("cat "+line[spans[i][0]:], new(rangeExpander))
 			return strings.TrimSpace(line[:spans[i][0]]), piped.Filters, err
 		}
 	}

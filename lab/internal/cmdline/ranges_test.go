@@ -2,6 +2,7 @@ package cmdline_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"redislab/lab/internal/cmdline"
@@ -16,7 +17,13 @@ func TestRangesAndLists(t *testing.T) {
 			t.Errorf("Parse(%q) = %v, %v; want %s", line, calls, err, want)
 		}
 	}
-	for _, line := range []string{"cat {1..9999}", "for i in $(seq 3); do ls; done"} {
+	if calls, err := cmdline.Parse("redis-cli cluster addslots {0..16383}"); err != nil || len(calls[0].Args) != 2+16384 {
+		t.Errorf("all slots: %v, want a word for each", err)
+	}
+	for _, line := range []string{
+		"cat {0..16384}", "cat {1..9000} {1..9000}", "for i in 1 2; do cat {1..9000}; done", "cat {2..1}",
+		"cat {1..9000}" + strings.Repeat("x", 200), "for i in {1..101}; do ls; done", "for i in $(seq 3); do ls; done",
+	} {
 		if _, err := cmdline.Parse(line); err == nil {
 			t.Errorf("Parse(%q) succeeded, want an error", line)
 		}
