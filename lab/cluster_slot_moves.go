@@ -79,7 +79,7 @@ func (l *Lab) moveSlots(ctx context.Context, m Move) (Moved, error) {
 		return Moved{}, say.Errorf("moving slots: %w", "迁移槽：%w", err)
 	}
 	if m.Atomic && slices.ContainsFunc(v.Nodes, func(n NodeView) bool { return n.ID == m.To && n.Role == Replica }) {
-		return Moved{}, say.Errorf("moving slots: %s is a replica: name a master", "迁移槽：%s 是从节点，请指定主节点", m.To)
+		return Moved{}, stateErrorf("moving slots: %s is a replica: name a master", "迁移槽：%s 是从节点，请指定主节点", m.To)
 	}
 	groups, err := l.groupBySource(v, m)
 	if err != nil {
@@ -170,10 +170,10 @@ func (m *SlotMove) checkEnds(ctx context.Context) error {
 	}
 	for _, n := range []*Node{m.From, m.To} {
 		if !n.isRunning() {
-			return say.Errorf("%s is %s", "%s %s", n.ID(), n.State())
+			return stateErrorf("%s is %s", "%s %s", n.ID(), n.State())
 		}
 		if slices.Contains(cutOff, n.ID()) {
-			return say.Errorf("%s is cut off from the other masters", "%s 与其他主节点失去了联系", n.ID())
+			return stateErrorf("%s is cut off from the other masters", "%s 与其他主节点失去了联系", n.ID())
 		}
 	}
 	return nil
@@ -307,7 +307,7 @@ func (l *Lab) groupBySource(v View, m Move) ([]slotsBySource, error) {
 				continue
 			}
 			if from == nil || from.State() != StateUp {
-				return nil, say.Errorf("slot %d has no master that lives", "槽 %d 没有存活的主节点", n)
+				return nil, stateErrorf("slot %d has no master that lives", "槽 %d 没有存活的主节点", n)
 			}
 			i := slices.IndexFunc(groups, func(g slotsBySource) bool { return g.from == from })
 			if i < 0 {

@@ -72,7 +72,7 @@ func (l *Lab) Do(ctx context.Context, line string) error {
 //	killed, err := l.Exec(ctx, "@master CLIENT KILL TYPE pubsub")
 func (l *Lab) Exec(ctx context.Context, line string) (answer string, err error) {
 	answer, err = l.exec(ctx, line)
-	return answer, l.recordRefusal(line, err)
+	return answer, withoutHiddenState(ctx, l.recordRefusal(line, err))
 }
 
 func (l *Lab) exec(ctx context.Context, line string) (answer string, err error) {

@@ -119,7 +119,7 @@ func withSlot(f func(ctx context.Context, l *Lab, slot int, arg string) error) c
 		}
 		slot, err := strconv.Atoi(args[0])
 		if err != nil || slot < 0 || slot >= SlotCount {
-			return nil, say.Errorf("%q is not a slot", "%q 不是槽的编号", args[0])
+			return nil, say.Errorf("%q is not a slot: use 0 to %d", "%q 不是槽的编号：请使用 0 到 %d", args[0], SlotCount-1)
 		}
 		return commandReplyingOK(func(ctx context.Context, l *Lab) error { return f(ctx, l, slot, args[1]) }), nil
 	}

@@ -55,9 +55,10 @@ func (l *Lab) FindMaster(ctx context.Context) (*Node, error) {
 	case 1:
 		return l.Node(masters[0]), nil
 	case 0:
-		return nil, say.Errorf("there is no master now: %s", "现在没有主节点：%s", say.Join(others, ", ", "，"))
+		return nil, stateErrorf("there is no master now: %s", "现在没有主节点：%s", say.Join(others, ", ", "，"))
 	}
-	return nil, say.Errorf("there are %d masters now: %s", "现在有 %d 个主节点：%s", len(masters), strings.Join(masters, ", "))
+	return nil, stateErrorf("there are %d masters now: %s", "现在有 %d 个主节点：%s",
+		len(masters), strings.Join(masters, ", "))
 }
 
 // FindNode returns the node that a command names, by its ID or as "master": the node that is master at this moment. In a cluster,
@@ -67,12 +68,26 @@ func (l *Lab) FindNode(ctx context.Context, name string) (*Node, error) {
 		return n, nil
 	}
 	if name == string(Master) {
-		return l.FindMaster(ctx)
+		n, err := l.FindMaster(ctx)
+		return n, l.withHowToName(err, name)
 	}
 	if n, err := l.findByKeyOrSlot(ctx, name); n != nil || err != nil {
-		return n, err
+		return n, l.withHowToName(err, name)
 	}
 	return nil, l.errNoNode(name)
+}
+
+// withHowToName adds what to write in place of a name that stands for no single node now. It suggests no whole command,
+// which might be harmful.
+func (l *Lab) withHowToName(err error, name string) error {
+	switch {
+	case !errors.As(err, new(stateError)):
+		return err
+	case name == string(Master) && len(l.clusterNodes()) > 0:
+		return say.Errorf("%w. In place of %q, write a node's name, or key:KEY or slot:N for the master of that key or slot",
+			"%w。请把 %q 换成节点名；也可以写 key:键名 或 slot:槽号，表示该键或槽的主节点", err, name)
+	}
+	return say.Errorf("%w. In place of %q, write a node's name", "%w。请把 %q 换成节点名", err, name)
 }
 
 func (l *Lab) errNoNode(name string) error {
@@ -151,15 +166,16 @@ func (l *Lab) slotOwnerInView(v View, slot int) (*Node, error) {
 		n := l.Node(o.Node)
 		switch {
 		case o.Node == "":
-			return nil, say.Errorf("slot %d has no master now", "槽 %d 现在没有主节点", slot)
+			return nil, stateErrorf("slot %d has no master now", "槽 %d 现在没有主节点", slot)
 		case n == nil:
-			return nil, say.Errorf("slot %d is %s's, which is none of the lab's nodes", "槽 %d 属于 %s，但它不是实验环境的节点", slot, o.Node)
+			return nil, stateErrorf("slot %d is %s's, which is none of the lab's nodes",
+				"槽 %d 属于 %s，但它不是实验环境的节点", slot, o.Node)
 		case n.State() != StateUp:
-			return nil, say.Errorf("slot %d is still %s's, which is %s", "槽 %d 仍属于 %s，但它%s", slot, o.Node, n.State())
+			return nil, stateErrorf("slot %d is still %s's, which is %s", "槽 %d 仍属于 %s，但它%s", slot, o.Node, n.State())
 		}
 		return n, nil
 	}
-	return nil, say.Errorf("no node answers, so the master of slot %d is unknown", "没有节点响应，无法得知槽 %d 的主节点", slot)
+	return nil, stateErrorf("no node answers, so the master of slot %d is unknown", "没有节点响应，无法得知槽 %d 的主节点", slot)
 }
 
 // FindReplicas returns the nodes that are up and say that they are replicas of master.
@@ -185,7 +201,7 @@ func (l *Lab) findByKeyOrSlot(ctx context.Context, name string) (*Node, error) {
 	if text, ok := strings.CutPrefix(name, "slot:"); ok {
 		slot, err := strconv.Atoi(text)
 		if err != nil || slot < 0 || slot >= SlotCount {
-			return nil, say.Errorf("%s is not a slot", "%s 不是槽的编号", text)
+			return nil, say.Errorf("%s is not a slot: use 0 to %d", "%s 不是槽的编号：请使用 0 到 %d", text, SlotCount-1)
 		}
 		return l.FindOwner(ctx, slot)
 	}

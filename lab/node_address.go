@@ -72,8 +72,9 @@ func (n *Node) takeIP(ctx context.Context, other *Node) error {
 	}
 	former, takesPresent := l.addresses.GivenUpBy(other.ID()), other != n && !other.isRunning()
 	if len(former) == 0 && !takesPresent {
-		return say.Errorf("%s has given up no IP that is still free: first run kill %[1]s or new-ip %[1]s",
-			"%s 没有已放弃且仍空闲的 IP：请先执行 kill %[1]s 或 new-ip %[1]s", other.ID())
+		return stateErrorf("%s has given up no IP that is still free; "+
+			"a node gives up its IP when it ends or gets a new one",
+			"%s 没有已放弃且仍空闲的 IP；节点停止运行或换了新 IP 后，才会放弃原来的 IP", other.ID())
 	}
 	if err := n.stopIfRunningLocked(ctx); err != nil {
 		return err

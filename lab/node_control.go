@@ -155,7 +155,7 @@ func (n *Node) noteExit(inst Instance, generation int) {
 func (n *Node) requireInstance(verb string) (Instance, error) {
 	s := n.process.Status()
 	if !s.IsRunning() {
-		return nil, say.Errorf("node %s: cannot %s a node that is %s", "%s：不能执行 %s：节点%s", n.spec.ID, verb, s.State)
+		return nil, stateErrorf("node %s: cannot %s a node that is %s", "%s：不能执行 %s：节点%s", n.spec.ID, verb, s.State)
 	}
 	return s.Instance, nil
 }

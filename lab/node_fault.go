@@ -146,7 +146,7 @@ func (n *Node) wipe() error {
 		return err
 	}
 	if s := n.State(); s == StateUp || s == StatePaused {
-		return say.Errorf("%s is %s: kill or stop it first", "%s %s：请先 kill 或 stop", n.ID(), s)
+		return errStillRuns(n)
 	}
 	dir := n.Dir()
 	for _, name := range []string{n.directiveValue("dbfilename", "dump.rdb"), n.directiveValue("appenddirname", "appendonlydir")} {

@@ -30,7 +30,7 @@ type Reply = resp.Value
 // [Node.Calls] counts it. An error reply is a value, not an error.
 func (n *Node) Probe(ctx context.Context, commands ...[]string) ([]Reply, error) {
 	if s := n.State(); s != StateUp {
-		return nil, say.Errorf("node %s is %s", "节点 %s %s", n.ID(), s)
+		return nil, stateErrorf("node %s is %s", "节点 %s %s", n.ID(), s)
 	}
 	p, err := n.acquireProber(ctx)
 	if err != nil {

@@ -62,7 +62,7 @@ func (n *Node) setDataSet(size int64) error {
 	case size < 0 || size > bytesize.Max:
 		return say.Errorf("a data set has 0 to 1024gb, not %d bytes", "数据集的大小是 0 到 1024gb，不能是 %d 字节", size)
 	case n.State() != StateUp:
-		return say.Errorf("%s is %s: repair it first", "%s %s：请先 repair", n.ID(), n.State())
+		return stateErrorf("%s is %s: repair it first", "%s %s：请先 repair", n.ID(), n.State())
 	}
 	nodes, v := []*Node{n}, n.lab.freshView()
 	for i := 0; i < len(nodes); i++ {

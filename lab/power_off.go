@@ -76,7 +76,7 @@ func (n *Node) powerOff(torn bool) error {
 	n.lockProcess()
 	defer n.process.Unlock()
 	if n.IsPoweredOff() {
-		return say.Errorf("%s is off already: power-on starts it", "%s 已经关机：可用 power-on 启动", n.ID())
+		return stateErrorf("%s is off already: power-on starts it", "%s 已经关机：可用 power-on 启动", n.ID())
 	}
 	if err := n.checkPowerOff(torn); err != nil {
 		return err
@@ -195,7 +195,7 @@ func (n *Node) CheckAOF(fix bool) (output string, err error) {
 	case !ok:
 		return "", say.Errorf("check-aof is %w; run redis-check-aof %s", "check-aof：%w；请运行 redis-check-aof %s", ErrUnsupported, manifest)
 	case n.PID() != 0:
-		return "", say.Errorf("%s is %s: kill or stop it first", "%s %s：请先 kill 或 stop", n.ID(), n.State())
+		return "", errStillRuns(n)
 	}
 	return checker.CheckAOF(manifest, fix), nil
 }

@@ -27,6 +27,8 @@ type Terminal struct {
 	Lang say.Lang               // of the help
 	Out  io.Writer              // gets a program's output as it comes
 	Ask  func() (string, error) // waits for a line of input; it must return when the command's context ends
+
+	HidesState bool // the lab's own errors don't say which nodes run, or what role they have
 }
 
 type terminalKey struct{}
@@ -183,7 +185,7 @@ func (h programHost) checkPort(ctx context.Context, n *Node, options []string, s
 			"# Failed listening on port %[2]d (TCP), aborting.\n", n.Host(), port)
 		return 1, nil
 	case keepsRunning(ctx, n):
-		return 1, say.Errorf("%s is %s: kill or stop it first", "%s %s：请先 kill 或 stop", n.ID(), n.State())
+		return 1, errStillRuns(n)
 	case err == nil && port != own: // the server itself reports a port that is not a number
 		return 1, say.Errorf("in this lab, %s needs \"%s %d\", not %d", "在这个实验环境中，%s 需要 \"%s %d\"，而不是 %d", n.ID(), name, own, port)
 	}

@@ -55,8 +55,8 @@ func (l *Lab) waitAnyFailover(ctx context.Context, timeout time.Duration) (id st
 		before = l.Topology().plan().Incumbents()
 	}
 	if len(before) == 0 {
-		return "", say.Errorf("only sentinels and clusters replace a master: promote a replica with REPLICAOF NO ONE",
-			"只有哨兵和集群会替换主节点：请用 REPLICAOF NO ONE 提升从节点")
+		return "", say.Errorf("only sentinels and clusters replace a master, so there is no failover to wait for",
+			"只有哨兵和集群会替换主节点，所以这里不会发生故障转移")
 	}
 	ctx, cancel := l.life.WithClockTimeout(ctx, timeout)
 	defer cancel()

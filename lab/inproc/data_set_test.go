@@ -212,7 +212,7 @@ func TestBadSizeAndPowerCommands(t *testing.T) {
 			"bandwidth node-1 node-2 0":   "1k to 1024gb",
 			"load writes 1000 16mb":       "too large",
 			"power-off node-2":            "is off already",
-			"check-aof node-1 --fix":      "kill or stop it first",
+			"check-aof node-1 --fix":      "only on a node that has ended",
 			"check-aof node-1 node-2 now": "want a node",
 		} {
 			if err := l.Do(t.Context(), line); err == nil || !strings.Contains(err.Error(), want) {

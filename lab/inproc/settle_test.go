@@ -47,8 +47,8 @@ func TestDamagedDisks(t *testing.T) {
 		wantWrite(t, n, "")
 		mustDo(t, l, "kill node-1", "repair node-1")
 		n.Check(t, "k", "3")
-		if err := l.Do(t.Context(), "wipe node-1"); err == nil || !strings.Contains(err.Error(), "kill or stop it first") {
-			t.Errorf("wiping a node that runs: %v, want an error containing %q", err, "kill or stop it first")
+		if err := l.Do(t.Context(), "wipe node-1"); err == nil || !strings.Contains(err.Error(), "a node that has ended") {
+			t.Errorf("wiping a node that runs: %v, want an error containing %q", err, "a node that has ended")
 		}
 		mustDo(t, l, "stop node-1", "wipe node-1", "restart node-1")
 		if n.Exists("k") {

@@ -28,6 +28,7 @@ const (
 type job struct {
 	target, line string
 	node         string // at which it was typed; "" for the lab
+	hidesState   bool
 	cancel       context.CancelFunc
 	news         chan struct{} // has a value if there is output or a question
 	answers      chan string
@@ -72,7 +73,8 @@ func (j *job) run(ctx context.Context, t Target, lang say.Lang) {
 			return "", ctx.Err()
 		}
 	}
-	out, err := t.Line(lab.WithTerminal(ctx, lab.Terminal{Node: j.node, Lang: lang, Out: j, Ask: ask}), j.line)
+	terminal := lab.Terminal{Node: j.node, Lang: lang, Out: j, Ask: ask, HidesState: j.hidesState}
+	out, err := t.Line(lab.WithTerminal(ctx, terminal), j.line)
 	msg := DoneMsg{Target: t.ID, Output: out, job: j, command: command{args: strings.Fields(j.line), typed: j.line}}
 	switch exit := new(lab.ExitError); {
 	case ctx.Err() != nil:
@@ -112,6 +114,7 @@ func (d DoneMsg) ChangesTopology() bool { return watchedPattern.MatchString(d.ty
 func (m Model) sendToLab(t Target, at int, line string) (Model, tea.Cmd) {
 	ctx, cancel := m.markBusy(t)
 	j := &job{target: t.ID, line: line, cancel: cancel, news: make(chan struct{}, 1), answers: make(chan string, 1), done: make(chan DoneMsg, 1)}
+	j.hidesState = m.isStateHidden()
 	if m.foreground = j; m.targets[at].ID != t.ID {
 		j.node = m.targets[at].ID
 	}

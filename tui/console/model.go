@@ -35,7 +35,8 @@ type Model struct {
 	input       textinput.Model
 	history     History
 	log         *transcript.Log
-	gate        Gate // nil lets all lines run
+	gate        Gate        // nil lets all lines run
+	hidesState  func() bool // see HideStateWhile; may be nil
 
 	earlierLines commandLines // of a command that continues in the input line
 
@@ -158,13 +159,10 @@ func (m Model) findTarget(name string) (at int, problem string) {
 			ids = append(ids, t.ID)
 		}
 	}
-	switch len(ids) {
-	case 0:
-		return 0, i18n.ConsoleNoNode.In(m.lang) + ": " + name
-	case 1:
+	if len(ids) == 1 {
 		return m.indexOfTarget(ids[0]), ""
 	}
-	return 0, i18n.ConsoleSeveralNodes.In(m.lang) + " " + name + ": " + strings.Join(ids, ", ")
+	return 0, m.whyNoTarget(name, ids)
 }
 
 // indexOfTarget returns the index of the target with this ID, or -1.
@@ -275,7 +273,11 @@ func (m Model) handleDone(msg DoneMsg) (Model, tea.Cmd) {
 	if output != "" && !msg.isPrinted {
 		m.log.Reply(output)
 	}
-	if advice := m.adviceFor(msg); advice != "" {
+	advice := m.adviceFor(msg)
+	if advice == "" && msg.unreachable {
+		advice = m.adviceOnRefusal(msg.Target)
+	}
+	if advice != "" {
 		m.Print(advice)
 	}
 	if !msg.streaming {

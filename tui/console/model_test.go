@@ -140,7 +140,7 @@ func TestLinesGoToTheTarget(t *testing.T) {
 		"node-1> SET k v", "OK",
 		"node-2> GET k", `"v"`,
 		"node-1> NOPE", "(error) ERR unknown at 127.0.0.1:7001",
-		"node-1> @nobody PING", "(error) there is no node: nobody",
+		"node-1> @nobody PING", "(error) @nobody stands for no single node. Use one of @node-1, @node-2, @lab",
 		"lab> kill master", "did kill master",
 		"node-1> @lab",
 		"lab> bad", "(error) no such thing",
@@ -193,7 +193,7 @@ func TestATargetIsNamedByItsRole(t *testing.T) {
 	}
 	roles("master", "master")
 	m = submitLine(t, m, "@master PING")
-	if got, want := m.lastOutputLine(), "(error) there is more than one master: node-1, node-2"; got != want {
+	if got, want := m.lastOutputLine(), "(error) there is more than one master: node-1, node-2. Name one, as in @node-1"; got != want {
 		t.Errorf("with two masters: %q, want %q", got, want)
 	}
 }

@@ -9,8 +9,6 @@ var (
 	StopWaiting                 = text("stop waiting", "停止等待")
 	ConsoleWaiting              = text("waiting for the reply … (esc to stop)", "正在等待回复 …（esc 放弃）")
 	ConsoleStreaming            = text("Reading messages... (press esc to stop)", "正在接收消息 …（按 esc 停止）")
-	ConsoleNoNode               = text("there is no node", "没有这个节点")
-	ConsoleSeveralNodes         = text("there is more than one", "不止一个")
 	ConsoleStopped              = text("(stopped)", "（已停止）")
 	ConsoleRedirectsNotFollowed = text("The prompt doesn't follow redirections. To follow them, type redis-cli -c.",
 		"重定向会原样显示；执行 redis-cli -c 之后会自动跟随。")

@@ -133,3 +133,15 @@ var (
 	MessagesHidden = text("The nodes' messages are hidden again.", "已隐藏节点间的消息。")
 	MessageCounts  = text("heartbeats %d · not listed %d", "心跳 %d · 未列出 %d")
 )
+
+// What to do after a line that has reached no node.
+var (
+	ConsoleNoNodeFmt       = text("@%s stands for no single node. Use one of %s", "@%s 不对应某一个节点。可以使用：%s")
+	ConsoleSeveralNodesFmt = text("there is more than one %s: %s. Name one, as in @%s", "不止一个 %s：%s。请指定一个，例如 @%s")
+	ConsoleTryOtherNode    = text("To try another node, press ctrl+t.", "要换一个节点，请按 ctrl+t。")
+	ConsolePromptIsLiveFmt = text("%s is running, and the prompt is there. ctrl+t switches to the next node.",
+		"%s 正在运行，提示符就在该节点。按 ctrl+t 可切换到下一个节点。")
+	ConsoleNextIsLiveFmt  = text("%s is running. To switch to it, press ctrl+t.", "%s 正在运行。按 ctrl+t 可切换过去。")
+	ConsoleLaterIsLiveFmt = text("%[1]s is running. To switch to it, type @%[1]s or press ctrl+t %[2]d times.",
+		"%[1]s 正在运行。输入 @%[1]s 或按 %[2]d 次 ctrl+t 可切换过去。")
+)

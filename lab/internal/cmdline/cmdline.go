@@ -139,9 +139,10 @@ func adviceFor(program string) say.Text {
 		return say.Textf("To edit a node's file, press /o to open the node, and then e. Or type: echo LINE >> FILE",
 			"要编辑节点的配置文件，请按 /o 打开节点，然后按 e。也可以输入：echo 配置行 >> 文件")
 	case "ps", "netstat", "ss":
-		return say.Textf("The diagram shows which nodes run. To ask one, type: redis-cli -p node-1 ping", "图中可以看到哪些节点在运行。要检查某个节点，请输入：redis-cli -p node-1 ping")
+		return say.Textf("To see whether a node runs, type: redis-cli -p node-1 ping",
+			"要检查节点是否在运行，请输入：redis-cli -p node-1 ping")
 	case "pkill", "killall":
-		return say.Textf("Name the node instead: @lab kill node-1", "请改用节点名：@lab kill node-1")
+		return say.Textf("Name the node instead: @lab kill NODE", "请改用节点名：@lab kill NODE")
 	case "redis-trib.rb":
 		return say.Textf("Since Redis 5, redis-cli does its work. Type: redis-cli --cluster help", "从 Redis 5 起，它的功能已并入 redis-cli。请输入：redis-cli --cluster help")
 	case "start-all.sh":

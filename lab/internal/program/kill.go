@@ -25,10 +25,7 @@ func (s *Shell) ResolveKill(line string) (string, error) {
 		return "", say.Errorf("kill takes -TERM, -9, -STOP or -CONT here", "这里的 kill 只接受 -TERM、-9、-STOP 或 -CONT")
 	}
 	running := lists.Filter(s.host.Nodes(), func(n Node) bool { return n.PID() != 0 })
-	if len(running) == 0 {
-		return "", say.Errorf("no node is running", "没有节点在运行")
-	}
-	example := "@lab " + strings.Replace(command, "stop", "kill", 1) + " " + running[0].ID()
+	example := "@lab " + strings.Replace(command, "stop", "kill", 1) + " NODE" // any one node might be the wrong one
 	for _, pid := range strings.Fields(found[2]) {
 		switch nodes := lists.Filter(running, func(n Node) bool { return strconv.Itoa(n.PID()) == pid }); len(nodes) {
 		case 0:

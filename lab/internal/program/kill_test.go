@@ -26,7 +26,7 @@ func TestResolveKill(t *testing.T) {
 	for line, want := range map[string]string{
 		"kill 2464": "stop a", "kill -9 2464 2465": "kill a b", "kill -s SIGKILL 2465": "kill b", "kill -STOP 2464": "pause a",
 		"kill a": "kill a", "kill 7": "kill 7", "heal": "heal",
-		"kill 1":         "no node has the process ID 1. Name the node instead: @lab kill a",
+		"kill 1":         "no node has the process ID 1. Name the node instead: @lab kill NODE",
 		"kill 0":         "no node has the process ID 0",
 		"kill 2464 1":    "no node has the process ID 1",
 		"kill 9":         "several nodes share the process 9",

@@ -82,6 +82,7 @@ func (m *Model) reset(topology lab.Topology) {
 	m.events.reset()
 	m.causes.reset()
 	m.console.reset(m.step.admit)
+	m.console.HideStateWhile(func() bool { return m.step.IsOpenChallenge() })
 	m.inspector, m.searchProgress = nil, nil
 	m.SetSize()
 }
