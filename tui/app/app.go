@@ -22,6 +22,7 @@ import (
 	"redislab/tui/page/coding"
 	"redislab/tui/page/curriculum"
 	"redislab/tui/page/follow"
+	"redislab/tui/page/handout"
 	"redislab/tui/page/lesson"
 	"redislab/tui/state"
 	"redislab/tui/widget"
@@ -86,6 +87,7 @@ type Model struct {
 
 	pages      stack
 	lessonList *curriculum.Model // the lowest page, which also knows the learner's progress
+	entry      entryPage
 
 	mouseState
 	warnsUnsaved   bool // until the first key or click
@@ -116,7 +118,7 @@ func New(cfg Config) *Model {
 	c.Mode, c.Backend, c.CanKeepRunning, c.IsGuest = cmp.Or(cfg.Mode, c.Mode), cfg.Backend, cfg.CanKeepRunning, cfg.IsGuest
 	c.MustAskMode, c.Container, c.ServerVersion, c.SearchFaults = cfg.Mode == "", cfg.Container, cfg.ServerVersion, cfg.SearchFaults
 	c.HasClassPlan, c.CanWatch = cfg.HasClassPlan, cfg.StartWatching != nil && !cfg.IsGuest
-	c.CanPractice, c.HasOnlyPage = cfg.OpenWorkspace != nil && !cfg.IsGuest, cfg.OnlyPage != ""
+	c.CanPractice = cfg.OpenWorkspace != nil && !cfg.IsGuest
 	c.Seed = cfg.Seed
 	m := &Model{cfg: cfg, common: c, warnsUnsaved: cfg.WhyUnsaved != nil}
 	m.lessonList = curriculum.New(c, cfg.Chapters, cfg.Store, m.missingCapabilities)
@@ -125,10 +127,14 @@ func New(cfg Config) *Model {
 	m.lessonList.SelectNext(cfg.LastLessonID)
 	if cfg.ShowStartScreen {
 		m.open(page.OpenStartScreen)
+	} else {
+		m.entry = is[*curriculum.Model]
 	}
 	if cfg.OpenDocumentID != "" {
 		m.navigate(page.OpenDocument{ID: cfg.OpenDocumentID})
+		m.entry = is[*handout.Model]
 	}
+	m.updateEntry()
 	m.pages.showNotice(cfg.StartupNotice)
 	return m
 }
@@ -156,17 +162,25 @@ func (m *Model) missingCapabilities(ex kit.Exercise) string {
 // Init opens the lesson from Config, if any. The list needs no command.
 func (m *Model) Init() tea.Cmd {
 	if m.cfg.OnlyPage != "" {
-		return m.open(m.cfg.OnlyPage)
+		cmd := m.open(m.cfg.OnlyPage)
+		only := m.pages.top()
+		m.entry = func(p page.Page) bool { return p == only }
+		m.updateEntry()
+		return cmd
 	}
-	id := cmp.Or(m.cfg.OpenLessonID, m.firstLesson())
+	if m.cfg.OpenLessonID != "" {
+		return page.Send(openEntryLesson{ID: m.cfg.OpenLessonID, CourseID: m.cfg.OpenCourseID})
+	}
+	id := m.firstLesson()
 	if id == "" {
 		return nil
 	}
-	return page.Send(page.OpenLesson{ID: id, CourseID: m.cfg.OpenCourseID})
+	return page.Send(page.OpenLesson{ID: id})
 }
 
 // Update handles the root's own messages and passes all others to the pages.
 func (m *Model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
+	defer m.updateEntry()
 	switch msg := msg.(type) {
 	case tea.WindowSizeMsg:
 		m.common.SetSize(msg.Width, msg.Height)
@@ -224,6 +238,8 @@ func (m *Model) handleKey(msg tea.KeyMsg) tea.Cmd {
 		m.helpPage++
 	case m.helpPage > 0:
 		m.helpPage = 0
+	case key == "esc":
+		return m.withoutQuitting(m.pages.top().HandleKey(msg))
 	default:
 		return m.pages.top().HandleKey(msg)
 	}

@@ -48,7 +48,10 @@ func (m *Model) endCourse(c course.Course) {
 	case m.isPlanDone():
 		m.lessonList.Notice = i18n.PlanDone.In(lang)
 	case c.ID == exercises.PathID && m.lessonList.PathDone():
-		m.lessonList.Notice = i18n.FirstPathDone.In(lang)
+		m.pages.showNotice(i18n.FirstPathDone.In(lang))
+	}
+	if start := m.startScreen(); start != nil {
+		m.offerToContinue(start)
 	}
 	switch {
 	case c.End == course.RecapAndOffers && !m.cfg.HasClassPlan: // in a class, the teacher has chosen what follows

@@ -40,10 +40,10 @@ func (m *Model) navigate(msg tea.Msg) tea.Cmd {
 	case page.Open:
 		return m.open(msg)
 	case page.LeavePage:
-		if m.common.HasOnlyPage {
-			return m.quit()
-		}
-		m.leave()
+		return m.goBack()
+	case openEntryLesson:
+		m.entry = isLab
+		return m.openLesson(page.OpenLesson(msg))
 	case page.OpenLessonList:
 		m.pages.removeIf(is[*welcome.StartScreen])
 	case page.OpenDocument:
@@ -95,7 +95,7 @@ func (m *Model) leave() {
 		m.selectSection(v, step)
 	}
 	if start := m.startScreen(); start != nil {
-		start.ResumeWalk, _ = m.visitToContinue()
+		m.offerToContinue(start)
 	}
 }
 
@@ -110,21 +110,27 @@ func (m *Model) handout() *handout.Model {
 	return find[*handout.Model](m.pages)
 }
 
-// newStartScreen closes all pages above the list. The start screen offers to continue if the learner has taken a lesson
-// and there is one to go on with.
+// newStartScreen closes all pages above the list.
 func (m *Model) newStartScreen() page.Page {
 	m.pages.removeIf(func(p page.Page) bool { return p != m.lessonList })
+	m.entry = nil
 	start := welcome.NewStartScreen(m.common, m.lessonList)
+	m.offerToContinue(start)
+	return start
+}
+
+// offerToContinue makes the start screen offer the last walkthrough or lesson, if there is one to go on with.
+func (m *Model) offerToContinue(start *welcome.StartScreen) {
 	start.ResumeWalk, _ = m.visitToContinue()
+	start.ResumeLesson = nil
 	if last, ok := m.findLesson(m.cfg.LastLessonID); !ok || last.Free {
-		return start
+		return
 	}
 	m.lessonList.EndSearch()
 	m.lessonList.SelectNext(m.cfg.LastLessonID)
 	if ex := m.lessonList.Selected(); ex != nil && m.lessonList.IsLeft(*ex) {
 		start.ResumeLesson = ex
 	}
-	return start
 }
 
 // newHandout closes the recap that may have led here.

@@ -15,7 +15,6 @@ import (
 	"redislab/tui/internal/kept"
 	"redislab/tui/page"
 	"redislab/tui/page/lesson"
-	"redislab/tui/page/recap"
 	"redislab/tui/page/welcome"
 	"redislab/tui/state"
 )
@@ -73,10 +72,8 @@ func (m *Model) openLesson(msg page.OpenLesson) tea.Cmd {
 	return m.take(v)
 }
 
-// selectInList makes a lesson lead back to the list, and notes it as the last one.
+// selectInList selects a lesson in the list, and notes it as the last one.
 func (m *Model) selectInList(ex kit.Exercise) {
-	m.pages.removeIf(is[*welcome.StartScreen])
-	m.pages.removeIf(is[*recap.Model])
 	m.lessonList.EndSearch()
 	m.lessonList.Select(ex.ID)
 	if !ex.Free {

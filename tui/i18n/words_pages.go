@@ -15,6 +15,7 @@ var (
 	BuildsOn             = text("builds on", "建议先学")
 	StartKeyLabel        = text("start", "开始")
 	HelpKeyLabel         = text("help", "帮助")
+	HowToQuit            = text("To quit, press q.", "要退出，请按 q。")
 	QuitKeyLabel         = text("quit", "退出")
 	BackKeyLabel         = text("back", "返回")
 	OtherLanguageName    = text("中文", "English")

@@ -171,13 +171,13 @@ func CurriculumKeys() KeyMap {
 		bind(End, "end", i18n.MoveKeyLabel.In, "end", "G"),
 		bind(EarlierStep, "←", i18n.SwitchChapterLabel.In, "left", "h", "["),
 		bind(LaterStep, "→", i18n.SwitchChapterLabel.In, "right", "l", "]"),
-		bind(ShowStart, "s", i18n.StartScreen.In, "s", "esc"),
+		bind(ShowStart, "s", i18n.StartScreen.In, "s"),
 		bind(ShowRecap, "p", i18n.RecapKeyLabel.In, "p"),
 		bind(ShowDemo, "d", i18n.DemoKeyLabel.In, "d"),
 		bind(Search, "/", i18n.SearchKeyLabel.In, "/"),
 		bind(ShowHandout, "c", i18n.CheckHandoutLabel.In, "c"),
 		bind(ResetProgress, "R", i18n.ResetProgressLabel.In, "R"),
-		bind(QuitProgram, "q", i18n.QuitKeyLabel.In, "q"),
+		bind(GoBack, "q", i18n.BackKeyLabel.In, "q", "esc"),
 	}, sharedKeys()...)
 }
 
@@ -190,7 +190,7 @@ func HandoutKeys() KeyMap {
 		bind(ToggleDoubtfulClaims, "f", i18n.OnlyDoubtfulClaims.In, "f"),
 		bind(GoBack, "q", i18n.BackKeyLabel.In, "q", "esc"),
 	}
-	return append(own, CurriculumKeys().Without(PrimaryAction, ShowHandout, ShowStart, ShowRecap, ShowDemo, ResetProgress, ToggleMode, QuitProgram)...)
+	return append(own, CurriculumKeys().Without(PrimaryAction, ShowHandout, ShowStart, ShowRecap, ShowDemo, ResetProgress, ToggleMode, GoBack)...)
 }
 
 // LessonKeys are the actions in a lesson's menu, with their letters.

@@ -40,7 +40,7 @@ type Common struct {
 	Lang           i18n.Lang
 	Mode           kit.Mode
 	MustAskMode    bool          // the learner has not chosen Mode yet
-	HasOnlyPage    bool          // the program was started for one page, and ends when the learner leaves it
+	LeavingQuits   bool          // the command line has opened the top page, so the program ends with it
 	HasClassPlan   bool          // a teacher has chosen the lessons, so there is no start screen
 	Backend        string        // name, for the header
 	ServerVersion  string        // the real server: "Valkey 8.0.1"; "" for our nodes
@@ -120,6 +120,14 @@ func (c *Common) Header(crumbs []string, facts ...string) string {
 // Footer returns the last line of a page.
 func (c *Common) Footer(hints ...key.Binding) string { return widget.Footer(c.Theme, hints, c.Width) }
 
+// BackHint returns the footer's hint for the key that leaves a page.
+func (c *Common) BackHint(keys KeyMap) key.Binding {
+	if c.LeavingQuits {
+		return keys.FooterHint(c.Lang, GoBack, i18n.QuitKeyLabel.In(c.Lang))
+	}
+	return keys.FooterHint(c.Lang, GoBack, "")
+}
+
 // ConfirmMenu returns a menu that asks a yes-or-no question.
 func (c *Common) ConfirmMenu(question string) widget.Menu {
 	return widget.NewMenu(question, []widget.MenuItem{{Key: "y", Label: i18n.Yes.In(c.Lang)}, {Key: "n", Label: i18n.No.In(c.Lang)}})
@@ -166,7 +174,7 @@ type (
 	ContinueAfterDemo struct{}
 	// QuitKeepingLab closes only the screen. The open lab keeps running until the program is stopped.
 	QuitKeepingLab struct{}
-	// LeavePage returns to the page from which this one was opened.
+	// LeavePage returns to the page from which this one was opened. If there is none, it ends the program.
 	LeavePage struct{}
 	// Quit ends the program and closes the lab first.
 	Quit struct{}

@@ -172,8 +172,8 @@ func TestKeys(t *testing.T) {
 	if _, msg := pressInCurriculum(m, "m"); msg != (page.SetMode{Mode: kit.Do}) {
 		t.Errorf("m sent %#v, want (page.SetMode{Mode: kit.Do})", msg)
 	}
-	if _, msg := pressInCurriculum(m, "q"); msg != (page.Quit{}) {
-		t.Errorf("q sent %#v, want (page.Quit{})", msg)
+	if _, msg := pressInCurriculum(m, "q"); msg != (page.LeavePage{}) {
+		t.Errorf("q sent %#v, want (page.LeavePage{})", msg)
 	}
 	if m2, _ := pressInCurriculum(m, "up", "up"); m2.Selected().ID != "single/first" {
 		t.Errorf("up from the first went to %s", m2.Selected().ID)

@@ -83,7 +83,7 @@ func (m Model) footer() string {
 		m.keys.FooterHint(lang, page.ToggleLang, ""),
 		later,
 		m.keys.FooterHint(lang, page.ShowHandout, i18n.HandoutKeyLabel.In(lang)),
-		m.keys.FooterHint(lang, page.QuitProgram, ""),
+		c.BackHint(m.keys),
 		widget.KeyHint("↑↓", i18n.SelectKeyLabel.In(lang)),
 		m.keys.FooterHint(lang, page.ResetProgress, ""),
 		m.keys.FooterHint(lang, page.ShowHelp, ""),

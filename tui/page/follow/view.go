@@ -153,7 +153,7 @@ func (m *Model) footer() string {
 	var hints []key.Binding
 	for _, action := range m.offeredActions() {
 		label := ""
-		if action == page.GoBack && c.HasOnlyPage {
+		if action == page.GoBack && c.LeavingQuits {
 			label = i18n.QuitKeyLabel.In(c.Lang)
 		}
 		hints = append(hints, m.keys.FooterHint(c.Lang, action, label))

@@ -98,7 +98,8 @@ func (m Model) footer() string {
 		hints = append(hints, m.keys.FooterHint(lang, page.ShowHandout, i18n.SectionsLabel.In(lang)),
 			m.keys.FooterHint(lang, page.ToggleDoubtfulClaims, i18n.DoubtfulLabel.In(lang)))
 	}
-	for _, a := range []page.Action{page.GoBack, page.ToggleLang, page.ShowHelp} {
+	hints = append(hints, c.BackHint(m.keys))
+	for _, a := range []page.Action{page.ToggleLang, page.ShowHelp} {
 		hints = append(hints, m.keys.FooterHint(lang, a, ""))
 	}
 	return c.Footer(hints...)
