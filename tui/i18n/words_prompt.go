@@ -145,3 +145,11 @@ var (
 	ConsoleLaterIsLiveFmt = text("%[1]s is running. To switch to it, type @%[1]s or press ctrl+t %[2]d times.",
 		"%[1]s 正在运行。输入 @%[1]s 或按 %[2]d 次 ctrl+t 可切换过去。")
 )
+
+// The groups of a lab's menu.
+var (
+	ActGroup   = text("Act", "执行")
+	LookGroup  = text("Look", "查看")
+	SaveGroup  = text("Save", "保存")
+	LeaveGroup = text("Leave", "离开")
+)

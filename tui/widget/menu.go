@@ -8,8 +8,8 @@ import (
 )
 
 // MenuItem is a line of a menu. Key picks it directly. If DisabledReason is set, the item can't be
-// picked, and the reason replaces the note.
-type MenuItem struct{ Key, Label, Note, DisabledReason string }
+// picked, and the reason replaces the note. Items of one Group follow each other, and its name stands before the first.
+type MenuItem struct{ Key, Label, Note, DisabledReason, Group string }
 
 // Update returns the index of the picked item or one of these.
 const (
@@ -44,8 +44,9 @@ func (m Menu) Update(msg tea.KeyMsg) (Menu, int) {
 		return m.move(1), NothingPicked
 	case "left", "right":
 		if m.HasTwoColumns {
-			half := (len(m.Items) + 1) / 2
-			m.Cursor = min((m.Cursor+half)%(2*half), len(m.Items)-1)
+			from, to := m.groupOf(m.Cursor)
+			half := (to - from + 1) / 2
+			m.Cursor = min(from+(m.Cursor-from+half)%(2*half), to-1)
 		}
 	case "enter":
 		if m.selectable(m.Cursor) {
@@ -96,10 +97,7 @@ func (m Menu) View(t *Theme, width, height int) []string {
 			rows[i] = t.Target(FitWidth(rows[i], inner), append(Arrows(m.Cursor, i, m.selectable), Press("enter")...))
 		}
 	}
-	if m.HasTwoColumns && 2*inner+2 <= width-4 {
-		half := (len(rows) + 1) / 2
-		rows, inner = JoinSideBySide(FitBlock(rows[:half], inner+2, half), rows[half:]), 2*inner+2
-	}
+	rows, inner = m.arrange(t, rows, inner, width-4)
 	var text []string
 	if m.Text != "" {
 		text = WrapLines(m.Text, inner)
@@ -117,6 +115,45 @@ func (m Menu) View(t *Theme, width, height int) []string {
 		rows = append(rows, t.Faint.Render(Truncate(m.Hint, inner)))
 	}
 	return Box{Title: m.Title, Note: note, Width: inner + 4, Height: len(rows) + 2, Focused: true}.Render(t, rows)
+}
+
+// groupOf returns the range of the items that are in one group with an item.
+func (m Menu) groupOf(i int) (from, to int) {
+	from, to = i, i+1
+	for from > 0 && m.Items[from-1].Group == m.Items[i].Group {
+		from--
+	}
+	for to < len(m.Items) && m.Items[to].Group == m.Items[i].Group {
+		to++
+	}
+	return from, to
+}
+
+// arrange puts the items' rows beside the names of their groups, and into two columns if the menu has room for them.
+func (m Menu) arrange(t *Theme, rows []string, rowWidth, room int) (lines []string, width int) {
+	names := 0
+	for _, it := range m.Items {
+		if it.Group != "" {
+			names = max(names, Width(it.Group)+1)
+		}
+	}
+	isSplit := m.HasTwoColumns && names+2*rowWidth+2 <= room
+	for from, to := 0, 0; to < len(rows); {
+		from, to = m.groupOf(to)
+		group := rows[from:to]
+		if isSplit {
+			half := (len(group) + 1) / 2
+			group = JoinSideBySide(FitBlock(group[:half], rowWidth+2, half), group[half:])
+		}
+		if names > 0 {
+			group = Indent(t.Title.Render(FitWidth(m.Items[from].Group, names)), group)
+		}
+		lines = append(lines, group...)
+	}
+	if isSplit {
+		return lines, names + 2*rowWidth + 2
+	}
+	return lines, min(names+rowWidth, room)
 }
 
 func (m Menu) row(t *Theme, i int, it MenuItem, label int) string {

@@ -14,13 +14,16 @@ import (
 // openActionMenu opens the one menu with all actions that are possible now.
 func (m *Model) openActionMenu() {
 	var choices []choice
-	for _, b := range m.step.keys() {
-		if _, isPossible := m.allows(b.Action); isPossible {
-			act := func() tea.Cmd { return m.handleAction(b.Action) }
-			choices = append(choices, choice{key: b.Help().Key, label: b.Label(m.common.Lang), pick: act})
+	lang := m.common.Lang
+	for _, group := range m.step.keys().Groups() {
+		for _, b := range group.Keys {
+			if _, isPossible := m.allows(b.Action); isPossible {
+				act := func() tea.Cmd { return m.handleAction(b.Action) }
+				choices = append(choices, choice{key: b.Help().Key, label: b.Label(lang), group: group.Name.In(lang), pick: act})
+			}
 		}
 	}
-	menu := m.menus.offer(i18n.ActionsTitle.In(m.common.Lang), choices...)
+	menu := m.menus.offer(i18n.ActionsTitle.In(lang), choices...)
 	menu.HasTwoColumns, menu.listsActions = true, true
 }
 

@@ -83,6 +83,7 @@ const menuShortcutKeys = "123456789abcdefghijklmnoprstuvwxyz"
 type choice struct {
 	key         string // "" for the key of its position
 	label, note string
+	group       string
 	whyNot      string         // set if the line can't be chosen now
 	pick        func() tea.Cmd // runs after all menus have closed
 	next        func() tea.Cmd // runs with the menus open, so that it can add one from which esc returns
@@ -95,7 +96,7 @@ func (m *menusModel) offer(title string, choices ...choice) *openMenu {
 		if c.key == "" && i < len(menuShortcutKeys) {
 			c.key = menuShortcutKeys[i : i+1]
 		}
-		items[i] = widget.MenuItem{Key: c.key, Label: c.label, Note: c.note, DisabledReason: c.whyNot}
+		items[i] = widget.MenuItem{Key: c.key, Label: c.label, Note: c.note, DisabledReason: c.whyNot, Group: c.group}
 	}
 	m.stack = append(m.stack, openMenu{Menu: widget.NewMenu(title, items), choices: choices})
 	return m.top()
