@@ -24,7 +24,7 @@ type Writes struct {
 
 const (
 	scaleWidth          = 5 // four digits and the vertical axis
-	minWidth, minHeight = 30, 5
+	minWidth, minHeight = 30, 3
 
 	// These stay distinct without colour and in ASCII.
 	keptSign, failedSign, lostSign = "█", "×", "!"
@@ -51,8 +51,17 @@ func (w Writes) Draw(t *widget.Theme, lang i18n.Lang, width, height int) []strin
 		d.perColumn /= 2
 	}
 	d.from = w.Seconds[0].Start.Add(age - time.Duration(d.columns)*d.perColumn)
-	axis := d.timeAxis(min(2, height/minHeight))
+	axis := d.timeAxis(nameRows(height))
 	return slices.Concat([]string{widget.Truncate(d.legend(), width)}, d.plot(height-1-len(axis)), axis)
+}
+
+// nameRows returns how many lines of a graph name its faults and repairs.
+func nameRows(height int) int {
+	const tall = 10
+	if height >= tall {
+		return 2
+	}
+	return min(1, height-minHeight)
 }
 
 func (d drawer) columnOf(at time.Time) int { return int(at.Sub(d.from) / d.perColumn) }

@@ -39,7 +39,7 @@ func TestItFitsAtAnyTime(t *testing.T) {
 	for _, now := range []int64{-1, 0, 11, 80, 86400} {
 		w.Now = time.Unix(now, 0)
 		for more := range 12 {
-			const minWidth, minHeight = 30, 5 // below which nothing is drawn
+			const minWidth, minHeight = 30, 3 // below which nothing is drawn
 			width, height := minWidth+7*more, minHeight+more
 			lines := w.Draw(golden.PlainTheme(), kit.Zh, width, height)
 			if len(lines) != height || slices.ContainsFunc(lines, func(l string) bool { return widget.Width(l) > width }) {

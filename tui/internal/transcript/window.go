@@ -162,6 +162,21 @@ func (l *Log) rowsBefore(p place, n int, f Frame) (rows []row) {
 	return rows
 }
 
+// RowsOfLastCommand returns how many of the last limit rows it takes to show the last command with its reply. It
+// returns 0 if other entries have pushed both out of these rows.
+func (l *Log) RowsOfLastCommand(s Style, limit int) (n int) {
+	rows := l.rowsBefore(theEnd, limit, Frame{Style: s})
+	for i, r := range slices.Backward(rows) {
+		switch l.Entry(r.entry).(type) {
+		case reply:
+			n = len(rows) - i
+		case Command:
+			return len(rows) - max(0, i-r.line)
+		}
+	}
+	return n
+}
+
 // Top returns the first entry in the window.
 func (w Window) Top() ID { return w.from.entry }
 

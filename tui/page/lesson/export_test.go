@@ -5,6 +5,7 @@ import (
 
 	"redislab/lab"
 	"redislab/tui/internal/diagnosis"
+	"redislab/tui/internal/transcript"
 )
 
 // RequestView returns the command that takes a new view of the lab.
@@ -58,6 +59,13 @@ func (m *Model) PeekDueMsg() tea.Msg { return sessionMsg{m.run.sessionToken, m.s
 // EnterPauseOverMsg returns the message that ends the latest pause of the enter key.
 func (m *Model) EnterPauseOverMsg() tea.Msg {
 	return sessionMsg{m.run.sessionToken, m.step.Timers().Pause}
+}
+
+// ShowLabReply adds a command for the lab and its reply to the transcript.
+func (m *Model) ShowLabReply(line, reply string) {
+	m.step.text.beginTurn()
+	m.log.Add(transcript.Command{Prompt: "lab> ", Line: line})
+	m.log.Reply(reply)
 }
 
 // LessonID returns the ID of the current lesson.

@@ -48,8 +48,10 @@ func (m *Model) whyLines(s transcript.Style, h int) []string {
 	return truncateLines(lanes.ExplainNoFailover(m.seen.view, nil, s.Theme, s.Lang, s.Width), h)
 }
 
-// maxGraphHeight leaves the rest of a large screen to the transcript.
-const maxGraphHeight = 10
+const (
+	maxGraphHeight = 10 // leaves the rest of a large screen to the transcript
+	minTextRows    = 5  // that the graph leaves to the transcript, which ends with what is wrong
+)
 
 // playgroundLines returns what the latest fault does to the program, and why. Messages and replies need the room.
 func (m *Model) playgroundLines(s transcript.Style, h int) []string {
@@ -60,8 +62,10 @@ func (m *Model) playgroundLines(s transcript.Style, h int) []string {
 		return m.whyLines(s, diagnosis.SummaryLines)
 	}
 	const commandRows = 2
-	why := m.whyLines(s, h-commandRows)
-	return append(m.program.writesGraph(s.Width, min(maxGraphHeight, h-commandRows-len(why))), why...)
+	lastRows := max(commandRows, m.log.RowsOfLastCommand(s, h))
+	why := m.whyLines(s, min(h-commandRows, max(h-lastRows, diagnosis.SummaryLines)))
+	room := h - max(minTextRows, lastRows+len(why))
+	return append(why, m.program.writesGraph(s.Width, min(maxGraphHeight, room))...)
 }
 
 func (m *stepModel) openLines(s transcript.Style) []string {

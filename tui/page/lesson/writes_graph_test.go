@@ -4,6 +4,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/view"
 	"regexp"
+	"strings"
 	"testing"
 	"time"
 )
@@ -16,7 +17,10 @@ func TestTheGraphShowsWhenWritesWereLost(t *testing.T) {
 		p.passTime(8 * time.Second)
 		p.do("kill node-2 node-3")
 		p.passTime(2 * time.Second)
-		p.press("esc").wantText("Writes per second", "██!!", "××", "partition", "node-2 kill")
+		p.press("esc").wantText("Writes per second", "██!!", "××")
+		p.common.SetSize(80, 30) // with room for the names of the faults
+		p.m.SetSize()
+		p.wantText("partition", "node-2 kill")
 		load, sum := p.lab.WriteLoad(), view.WritesInSecond{}
 		for _, s := range load.Recent {
 			sum.Acknowledged, sum.Failed, sum.Lost = sum.Acknowledged+s.Acknowledged, sum.Failed+s.Failed, sum.Lost+s.Lost
@@ -28,6 +32,25 @@ func TestTheGraphShowsWhenWritesWereLost(t *testing.T) {
 			t.Errorf("sum of all seconds = %+v, want %+v", sum, want)
 		}
 		p.press("pgup").wantText("Yours to break")
+	})
+}
+
+func TestTheGraphLeavesRoomForTheTranscript(t *testing.T) {
+	inPlayground(t, "sentinel", func(t *testing.T, p *playgroundDriver) {
+		p.do("kill node-3")
+		p.passTime(3 * time.Second)
+		for height := 24; height <= 40; height++ {
+			p.common.SetSize(80, height)
+			p.m.SetSize()
+			p.m.ShowLabReply("heal", "OK")
+			_, belowTitle, _ := strings.Cut(p.m.View(), "\n ── ")
+			above, _, hasGraph := strings.Cut(belowTitle, "Writes per second")
+			if rows := strings.Count(above, "\n") - 1; !hasGraph || rows < 5 {
+				t.Errorf("want a graph below at least 5 rows:\n%s", p.m.View())
+			}
+			p.m.ShowLabReply("plan 1", "first\n2\n3\n4\n5\nlast")
+			p.wantText("lab> plan 1", "first", "last")
+		}
 	})
 }
 
