@@ -92,10 +92,16 @@ func othersHavePublication(ctx context.Context, r *kit.Run) (bool, error) {
 
 // expectHandedOver expects a slot on its target. The source keeps its mark until it is told too.
 func expectHandedOver(target string, slot int) kit.Check {
-	isClosed := clusterkit.Expect("the slot is closed", "槽已关闭", func(r *kit.Run, l clusterkit.Layout) ([]string, error) {
-		isOpen := slices.Contains(l.OpenSlots(), slot)
-		return nil, expect.ErrorIf(r, isOpen, "a node still marks the slot as moving", "还有节点把这个槽标记为迁移中")
-	})
+	isClosed := clusterkit.AboutLayout("the slot is closed", "槽已关闭",
+		func(ctx context.Context, r *kit.Run, l clusterkit.Layout) (string, error) {
+			if slices.Contains(l.OpenSlots(), slot) {
+				return "", r.Errorf("a node still marks the slot as moving", "还有节点把这个槽标记为迁移中")
+			}
+			for _, id := range l.Where(l.Runs) {
+				r.CiteFrom(ctx, id, "myself", r.Say("no mark [%d->-…] or [%[1]d-<-…]", "没有 [%d->-…] 或 [%[1]d-<-…] 标记", slot))
+			}
+			return "", nil
+		})
 	name := kit.Textf("every node has slot %d on %s, and none has it open", "每个节点都认为槽 %d 属于 %s，且不再迁移", slot, target)
 	return expect.Both(expect.HasSlot(target, slot), isClosed).Named(name.En, name.Zh)
 }

@@ -101,7 +101,7 @@ func awaitReplicasInSync(ctx context.Context, r *kit.Run) error {
 // expectReplaced expects most nodes to name another master for a key than the old one.
 func expectReplaced(old kit.Role, key string) kit.Check {
 	slot := lab.SlotOf(key)
-	name := kit.Textf("a replica has taken slot %d over from %s", "一个从节点接管了 %[2]s 的槽 %[1]d", slot, old.String())
+	name := kit.Textf("slot %d has a new master in place of %s", "槽 %d 有了新的主节点，不再是 %s", slot, old.String())
 	judge := func(ctx context.Context, r *kit.Run, owner string) (string, error) {
 		if owner == old.In(r) || owner == "" {
 			return "", r.Errorf("no replica has been elected yet", "还没有从节点当选")

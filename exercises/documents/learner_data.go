@@ -59,7 +59,13 @@ func expectCopy(replica, master string) kit.Check {
 			if err != nil {
 				return "", err
 			}
-			return countKeys(r, got), expect.ErrorIf(r, !maps.Equal(got, want), "the data differs", "数据不同")
+			if !maps.Equal(got, want) {
+				return countKeys(r, got), r.Errorf("the data differs", "数据不同")
+			}
+			for _, node := range []string{master, replica} {
+				r.CiteFrom(ctx, r.Expand(node), "", r.Say("all their keys", "这是全部的键"))
+			}
+			return countKeys(r, got), nil
 		}).In(expect.SyncWithin)
 }
 

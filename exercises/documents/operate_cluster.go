@@ -95,7 +95,7 @@ func rankSteps() []kit.Step {
 			Commands: []kit.Cmd{link.command(), cli(node7, "client kill type master"), cli(node1, "set hello redis")},
 			Messages: []kit.Messages{kit.See(message.Write).Of(node5)},
 			Checks: []kit.Check{
-				clusterkit.Stored("hello"), expectBoth(expectOffsetBehind(node7, node5), link.expectMade()),
+				clusterkit.Stored("hello"), link.expectMade(), expectOffsetBehind(node7, node5),
 			},
 		},
 		{

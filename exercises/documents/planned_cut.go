@@ -98,7 +98,10 @@ func (c plannedCut) isPartlyMade(r *kit.Run) bool {
 func (c plannedCut) expectMade() kit.Check {
 	name := kit.Textf("the link from %s to %s is cut", "%s 到 %s 的链路已切断", c.side[0], c.otherSide[0])
 	return expect.That(name.En, name.Zh, func(_ context.Context, r *kit.Run) (string, error) {
-		return "", expect.ErrorIf(r, !c.isMade(r), "the link isn't cut", "链路没有切断")
+		if !c.isMade(r) {
+			return "", r.Errorf("the link isn't cut", "链路没有切断")
+		}
+		return r.Say("in force: %s", "正在生效：%s", r.Expand(c.command().Line)), nil
 	})
 }
 

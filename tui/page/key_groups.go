@@ -18,7 +18,7 @@ func (m KeyMap) Groups() []KeyGroup {
 	for _, b := range m {
 		group := &act
 		switch b.Action {
-		case AskHint, ShowAssertions, Unfold, EarlierStep, LaterStep, OpenNode, ToggleProgram, ToggleMessages,
+		case AskHint, ShowPicture, ShowAssertions, Unfold, EarlierStep, LaterStep, OpenNode, ToggleProgram, ToggleMessages,
 			ToggleCauses, ToggleEvents, ToggleFailoverLanes, ToggleBeliefs, ToggleSlots, ToggleReplicationView,
 			ToggleProjector, ToggleLang, ShowHelp:
 			group = &look

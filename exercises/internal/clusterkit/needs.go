@@ -263,7 +263,7 @@ func Stored(key string) kit.Check {
 			if err == nil && values == "[<nil>]" {
 				return "", r.Errorf("%s has no value for %s", "%s 上没有 %s 的值", owner, key)
 			}
-			r.Cite(ctx, "", "")
+			r.Cite(ctx, "", r.Say("the master of its slot, %d", "它是槽 %d 的主节点", lab.SlotOf(key)))
 			return values, err
 		}).In(expect.GossipWithin)
 }
