@@ -20,7 +20,7 @@ func setMarked(key, value string) string { return "set " + key + " " + value + "
 
 // ruleKeepMarked forbids losing or rewriting a marked key.
 func ruleKeepMarked(key string) kit.Check {
-	name := kit.Textf("%s has been neither lost nor written again", "%s 没有丢失过，也没有被重新写入", key)
+	name := kit.Textf("the key %q has been neither lost nor written again", "键 %q 没有丢失过，也没有被重新写入", key)
 	keys := []string{key}
 	return rule(name.En, name.Zh, nil, func(ctx context.Context, r *kit.Run) (kit.Text, bool) {
 		return findLoss(ctx, r, keys, keys)

@@ -156,9 +156,10 @@ func writeShardMarks(entry string) expect.Action {
 }
 
 func ruleLoseNoKey() kit.Check {
-	return rule("no key has been lost", "没有丢失过任何键", nil, func(ctx context.Context, r *kit.Run) (kit.Text, bool) {
+	find := func(ctx context.Context, r *kit.Run) (kit.Text, bool) {
 		return findLoss(ctx, r, keysBeforeOutage.Or(r, nil), shardMarks())
-	})
+	}
+	return rule("the lab has found no lost key", "实验环境没有发现丢失的键", nil, find) // a dead node may hide a loss
 }
 
 // keysBeforeOutage has the cluster's lasting keys and marks before the fault, after which some masters can't be asked.

@@ -32,7 +32,7 @@ func findTheMasterTask() []kit.Step {
 			Do:   expect.Sequence(shortenDownAfter, shortenFailovers, completeWatchedGroup(master)),
 			Look: []kit.Cmd{cli(sentinel1, "sentinel get-master-addr-by-name mymaster")},
 			Checks: []kit.Check{
-				aboutNamedMaster("all three sentinels name the same working master, which has order",
+				aboutNamedMaster(`all three sentinels name the same working master, which has "order"`,
 					"三个哨兵给出同一个可用的主节点，它上面有 order",
 					func(id string) kit.Check {
 						return expect.Both(expect.Role(id, "master"), expect.Get(id, "order", "1042"))
@@ -156,7 +156,8 @@ func namedWithoutProof(ctx context.Context, r *kit.Run, sentinel string) (string
 
 // expectOneMasterWithReplicas asks no sentinel, so that it also holds while the sentinels are wrong.
 func expectOneMasterWithReplicas() kit.Check {
-	return expect.That("one master runs, and the other running nodes replicate it", "只有一个主节点，其他运行中的节点都在复制它",
+	return expect.That("one master runs, and the other running nodes, at least one, replicate it",
+		"只有一个主节点，其他运行中的节点（至少一个）都在复制它",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			masters, err := leadingNodes(ctx, r)
 			if err != nil {

@@ -7,6 +7,7 @@ import (
 	"hash/fnv"
 	"net"
 	"os"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -178,7 +179,8 @@ func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance
 		}
 	}
 	cfg := node.Config{
-		Args: append(args, spec.Options...), Bounds: bounds, Net: b.fabric.Node(spec.ID), Clock: nodeClock{b.clock}, Seed: b.nodeSeed(spec.ID),
+		Args:   append(args, keepingDaemonize(spec.Options)...),
+		Bounds: bounds, Net: b.fabric.Node(spec.ID), Clock: nodeClock{b.clock}, Seed: b.nodeSeed(spec.ID),
 		WorkDir: spec.Dir, NoSync: true, ClusterAtOnce: spec.Fresh, SentinelAge: spec.Age, SentinelTried: spec.Tried, Observe: func(e node.Event) {
 			spec.Observe(lab.Observation{At: e.At, Kind: e.Kind, Fields: e.Fields})
 		},
@@ -252,3 +254,13 @@ func (i *instance) Pause() error { i.node.Pause(); return nil }
 func (i *instance) Resume() error { i.node.Resume(); return nil }
 
 func (i *instance) Stop(ctx context.Context) error { return i.node.Stop(ctx) }
+
+// keepingDaemonize drops the option that keeps a server in the foreground. A node in this process stays there anyway,
+// and CONFIG REWRITE would copy the option into its file.
+func keepingDaemonize(options []string) []string {
+	i := slices.Index(options, "--daemonize")
+	if i < 0 || i+1 == len(options) || options[i+1] != "no" {
+		return options
+	}
+	return slices.Concat(options[:i], options[i+2:])
+}

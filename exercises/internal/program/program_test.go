@@ -24,6 +24,7 @@ func TestUnstartedNodeHasNoPast(t *testing.T) {
 		b.Holds(expect.NoKey("node-1", "a"), expect.Nil)
 		b.Holds(expect.Config("node-1", "hz", "10"), "10")
 		b.Holds(expect.Config("node-1", "databases", "3"), "3")
+		b.Holds(expect.Config("node-1", "daemonize", "yes"), "yes")
 		b.Holds(expect.Config("node-1", "pidfile", "redis.pid"), "redis.pid")
 	})
 }
