@@ -106,7 +106,7 @@ func laggingReplicaSteps() []kit.Step {
 				link.command(), cli(node1, "set hello newest"), cli(node3, "get hello"),
 			},
 			Look:   []kit.Cmd{infoLines(node1, "replication", "offset")},
-			Checks: []kit.Check{expectBoth(expectOffsetBehind(node3, node1), link.expectMade())},
+			Checks: []kit.Check{link.expectMade(), expectOffsetBehind(node3, node1)},
 		},
 		{
 			Name:  "min-replicas",

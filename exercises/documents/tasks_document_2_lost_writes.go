@@ -135,6 +135,7 @@ func expectOrdersLost() kit.Check {
 			}
 			before, after := ordersBefore.Or(r, 0), ordersAfter.Or(r, 0)
 			citeOrder(ctx, r, loser, before)
+			r.NextClause(ctx)
 			citeOrder(ctx, r, ordersWinner.Or(r, ""), after)
 			return r.Say("%s lost", "丢失了 %s 次写入", kit.Count(int(before-after+1), "write", "writes")), nil
 		}).In(clusterkit.ElectionTimeout)

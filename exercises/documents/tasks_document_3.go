@@ -99,7 +99,9 @@ func expectLateWrite() kit.Check {
 			} else if !wasSeen {
 				return "", r.Errorf("no such write during a full resync of node-1", "node-1 全量复制期间还没有这样的写入")
 			}
-			return expect.Reply(node2, "1", "EXISTS", lateKey).Probe(ctx, r)
+			seen, err := expect.Reply(node2, "1", "EXISTS", lateKey).Probe(ctx, r)
+			r.Cite(ctx, "", r.Say("it changed while node-1 reported a sync", "它在 node-1 报告正在同步期间变过"))
+			return seen, err
 		})
 	c.Begin = func(_ context.Context, r *kit.Run) error {
 		r.Background(func(ctx context.Context) { watchForLateWrite(ctx, r) })

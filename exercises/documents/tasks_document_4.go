@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/redis/go-redis/v9"
+
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/internal/program"
 	"redislab/exercises/internal/replkit"
@@ -124,12 +126,17 @@ func knownPriorities(ctx context.Context, r *kit.Run, replica string) (all []str
 		all = append(all, fmt.Sprint(own))
 	}
 	for _, sentinel := range threeSentinels() {
-		if _, ok := answering(r, sentinel); !ok {
+		n, ok := answering(r, sentinel)
+		if !ok {
 			continue
 		}
-		replicas, _ := expect.SentinelReplicas(ctx, r, sentinel, lab.MyMaster) // an error proves nothing
-		if priority := replicas[replica]["slave-priority"]; priority != "" {
-			all = append(all, priority)
+		// expect.SentinelReplicas would enter the trace of whichever check is running.
+		replicas := redis.NewMapStringStringSliceCmd(ctx, "sentinel", "replicas", lab.MyMaster)
+		_ = n.Client().Process(ctx, replicas) // an error proves nothing
+		for _, fields := range replicas.Val() {
+			if nodeAt(r, fields["ip"], fields["port"]) == replica {
+				all = append(all, fields["slave-priority"])
+			}
 		}
 	}
 	return all

@@ -135,6 +135,7 @@ func expectDeployedSuccessor(old kit.Role) kit.Check {
 			if seen, err := expect.Role(successor, "master").Probe(ctx, r); err != nil {
 				return seen, err
 			}
+			r.NextClause(ctx)
 			for _, id := range runningOf(r, without(threeNodes(), successor)...) {
 				if _, err := expect.Follows(id, successor).Probe(ctx, r); err == nil {
 					return r.Say("%s replicates %s", "%s 复制 %s", id, successor), nil

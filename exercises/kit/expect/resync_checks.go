@@ -128,6 +128,7 @@ func resynced(replica, master string, want Resync, pick func(string, []lab.Event
 		if !isAttached(info, from) {
 			return seen, r.Errorf("not attached to %s", "没有连到 %s", from.Addr())
 		}
+		r.NextClause(ctx) // the master's counters don't say which replica it has served
 		// The lab reads a real server's log a moment later, so the event may be from before StoreSyncs.
 		served, err := servedSince(ctx, r, master, want)
 		if err != nil {
