@@ -32,6 +32,8 @@ func (m *Model) updateEntry() {
 // goBack leaves the top page for the one that the learner came from.
 func (m *Model) goBack() tea.Cmd {
 	switch {
+	case m.common.LeavingQuits && m.lesson() != nil: // a lesson closes its lab before it leaves
+		return page.Send(quitMsg{})
 	case m.common.LeavingQuits:
 		return m.quit()
 	case m.pages.top() == m.lessonList: // it is the lowest page, but the way to it leads through the start screen
