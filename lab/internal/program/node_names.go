@@ -70,9 +70,14 @@ func (s *Shell) withClusterIDs(text string) string {
 func (s *Shell) resolveNodeNames(args []string) []string {
 	out := slices.Clone(args)
 	for i := 1; i < len(args); i++ {
-		switch n, command := s.node(args[i]), optionValue(args[:i], "--cluster"); {
+		n, withIDs := s.node(args[i]), s.withClusterIDs(args[i])
+		if n == nil && withIDs == args[i] { // a range may yield thousands of words, and the rest looks at all earlier ones
+			continue
+		}
+		command := optionValue(args[:i], "--cluster")
+		switch {
 		case takesClusterID(args[:i]):
-			out[i] = s.withClusterIDs(args[i])
+			out[i] = withIDs
 		case n == nil:
 		case args[i-1] == "-h":
 			out[i] = n.Host()
