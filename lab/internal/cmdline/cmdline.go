@@ -18,7 +18,7 @@ type Call struct {
 	Program  string // without its directory
 	Args     []string
 	Input    string // from an echo or printf before it
-	Filters  []Stage
+	Filters  []Grep
 	Redirect string // ">", ">>" or ""
 	File     string // after Redirect
 }
@@ -191,7 +191,7 @@ func parseCall(line string, ranges *rangeExpander) (c Call, err error) {
 		if err != nil {
 			return c, err
 		}
-		c.Filters = append(c.Filters, stage)
+		c.Filters = append(c.Filters, Grep{stage})
 	}
 	return c, nil
 }

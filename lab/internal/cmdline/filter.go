@@ -9,12 +9,15 @@ import (
 	"strings"
 )
 
-// Stage is a grep, head or tail in a pipeline.
-type Stage interface {
+// Grep is a grep, head or tail in a pipeline. The lab's Shell has made its name part of the released API.
+type Grep struct{ stage stage }
+
+// stage is what one of these programs does with its arguments.
+type stage interface {
 	start(emit func(line string)) stageRun
 }
 
-// stageRun is a Stage at work. Its lines have no newline.
+// stageRun is a stage at work. Its lines have no newline.
 type stageRun interface {
 	add(line string)
 	isDone() bool   // it ignores all further lines
@@ -23,7 +26,7 @@ type stageRun interface {
 
 func isStage(program string) bool { return program == "grep" || program == "head" || program == "tail" }
 
-func parseStage(words []string) (Stage, error) {
+func parseStage(words []string) (stage, error) {
 	switch {
 	case !isStage(words[0]):
 		return nil, errNotAShell("| " + words[0])
@@ -55,12 +58,12 @@ type Filter struct {
 }
 
 // NewFilter returns a filter that writes what its last stage passes on to out.
-func NewFilter(stages []Stage, out io.Writer) *Filter {
+func NewFilter(stages []Grep, out io.Writer) *Filter {
 	f := &Filter{add: func(line string) {
 		_, _ = io.WriteString(out, line+"\n") // a screen that is gone cancels the program
 	}}
-	for _, stage := range slices.Backward(stages) {
-		run := stage.start(f.add)
+	for _, g := range slices.Backward(stages) {
+		run := g.stage.start(f.add)
 		f.runs, f.add = slices.Insert(f.runs, 0, run), run.add
 	}
 	return f
@@ -121,7 +124,7 @@ func (l *lastLines) drain(emit func(string)) {
 
 // CutStages splits a command for Redis at its first unquoted "| grep", "| head" or "| tail". stages is nil if there
 // is none.
-func CutStages(line string) (command string, stages []Stage, err error) {
+func CutStages(line string) (command string, stages []Grep, err error) {
 	spans := tokenPattern.FindAllStringIndex(line, -1)
 	token := func(i int) string { return line[spans[i][0]:spans[i][1]] }
 	for i := 1; i+1 < len(spans); i++ {

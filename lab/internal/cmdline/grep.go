@@ -24,7 +24,7 @@ func errGrepUsage() error {
 }
 
 // parseGrep reads grep's arguments. As in GNU grep, options may follow the pattern.
-func parseGrep(args []string) (Stage, error) {
+func parseGrep(args []string) (stage, error) {
 	var flags string
 	var patterns []string
 	counts := map[string]int{}

@@ -13,7 +13,7 @@ const defaultLines = 10
 // lineCountPattern matches the arguments of head or tail: "-n 5", "-n5", "-5" or "-n +5".
 var lineCountPattern = regexp.MustCompile(`^-(?:n ?(\+?))?(\d+)$`)
 
-func parseHeadOrTail(program string, args []string) (Stage, error) {
+func parseHeadOrTail(program string, args []string) (stage, error) {
 	count, isFromStart := defaultLines, false
 	if len(args) > 0 {
 		found := lineCountPattern.FindStringSubmatch(strings.Join(args, " "))
