@@ -96,8 +96,9 @@ func TestTakeIPLeadsOldClientsToTheNewOwner(t *testing.T) {
 		t.Run(text, func(t *testing.T) {
 			inproc.Simulate(t, topologyOf(t, text), func(t *testing.T, l *lab.Lab) {
 				first, taker := l.MustNode("node-2").Addr(), l.MustNode("node-3")
-				if err := l.Do(t.Context(), "take-ip node-3 node-2"); err == nil || !strings.Contains(err.Error(), "kill node-2") {
-					t.Errorf("taking the IP of a running node: error = %v, want advice to kill it", err)
+				if err := l.Do(t.Context(), "take-ip node-3 node-2"); err == nil ||
+					!strings.Contains(err.Error(), "when it ends") {
+					t.Errorf("taking the IP of a running node: error = %v, want the reason", err)
 				}
 				doAll(t, l, "kill node-2", "take-ip node-3 node-2", "restart node-2", "wait-ready")
 				if taker.Addr() != first || dialTimesOut(t, l, first) || l.View(t.Context()).NodeAt(first) != "node-3" {

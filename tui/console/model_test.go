@@ -193,7 +193,8 @@ func TestATargetIsNamedByItsRole(t *testing.T) {
 	}
 	roles("master", "master")
 	m = submitLine(t, m, "@master PING")
-	if got, want := m.lastOutputLine(), "(error) there is more than one master: node-1, node-2. Name one, as in @node-1"; got != want {
+	const want = "(error) there is more than one master: node-1, node-2. Name one, as in @node-1"
+	if got := m.lastOutputLine(); got != want {
 		t.Errorf("with two masters: %q, want %q", got, want)
 	}
 }

@@ -190,7 +190,8 @@ func HandoutKeys() KeyMap {
 		bind(ToggleDoubtfulClaims, "f", i18n.OnlyDoubtfulClaims.In, "f"),
 		bind(GoBack, "q", i18n.BackKeyLabel.In, "q", "esc"),
 	}
-	return append(own, CurriculumKeys().Without(PrimaryAction, ShowHandout, ShowStart, ShowRecap, ShowDemo, ResetProgress, ToggleMode, GoBack)...)
+	return append(own, CurriculumKeys().Without(PrimaryAction, ShowHandout, ShowStart, ShowRecap, ShowDemo,
+		ResetProgress, ToggleMode, GoBack)...)
 }
 
 // LessonKeys are the actions in a lesson's menu, with their letters.

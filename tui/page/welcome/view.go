@@ -68,5 +68,6 @@ func (m *Model) footer() string {
 	if m.section().Question == nil {
 		return m.common.Footer(k.FooterHint(lang, page.PrimaryAction, i18n.BackKeyLabel.In(lang)), langKey)
 	}
-	return m.common.Footer(k.FooterHint(lang, page.PrimaryAction, ""), widget.KeyHint("↑↓", i18n.MoveKeyLabel.In(lang)), langKey, m.common.BackHint(k))
+	return m.common.Footer(k.FooterHint(lang, page.PrimaryAction, ""), widget.KeyHint("↑↓", i18n.MoveKeyLabel.In(lang)),
+		langKey, m.common.BackHint(k))
 }
