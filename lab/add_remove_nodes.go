@@ -19,7 +19,8 @@ func (l *Lab) AddNode(ctx context.Context, s NodeSpec) (*Node, error) {
 	return n, l.record(change("add-node "+s.ID), failsIfUnknown, err)
 }
 
-func (l *Lab) addNode(ctx context.Context, s NodeSpec) (*Node, error) {
+// checkNewSpec returns a further node with the version of the others, or an error if the lab can't run it.
+func (l *Lab) checkNewSpec(s NodeSpec) (NodeSpec, error) {
 	t := l.Topology()
 	for i := range t.Nodes { // the other nodes may have other roles by now, and their first masters may have been removed
 		t.Nodes[i].Follows, t.Nodes[i].Slots, t.Nodes[i].Watches = "", nil, nil
@@ -28,7 +29,15 @@ func (l *Lab) addNode(ctx context.Context, s NodeSpec) (*Node, error) {
 	t.Nodes = append(t.Nodes, s)
 	can := l.backend.Capabilities()
 	if err := errors.Join(t.Validate(), can.CheckVersions(s), can.CheckSettings(s)); err != nil {
-		return nil, say.Errorf("adding node %q: %w", "添加节点 %q：%w", s.ID, err)
+		return s, say.Errorf("adding node %q: %w", "添加节点 %q：%w", s.ID, err)
+	}
+	return s, nil
+}
+
+func (l *Lab) addNode(ctx context.Context, s NodeSpec) (*Node, error) {
+	s, err := l.checkNewSpec(s)
+	if err != nil {
+		return nil, err
 	}
 	n, err := l.registerNode(ctx, s)
 	if err != nil {
@@ -39,8 +48,7 @@ func (l *Lab) addNode(ctx context.Context, s NodeSpec) (*Node, error) {
 		err = n.launch(ctx)
 	}
 	if err != nil {
-		l.unregisterNode(n)
-		_ = n.leaveEngine() // closing the lab tries again
+		_ = l.dropNode(n) // closing the lab tries again
 		return nil, err
 	}
 	l.orchestrator.Add(partNode{n})
@@ -53,6 +61,8 @@ func (l *Lab) addNode(ctx context.Context, s NodeSpec) (*Node, error) {
 // RemoveNode stops a node and takes it out of the lab. If it is a master of the cluster, it first gives its slots to the other masters,
 // and its replicas follow them. The other nodes forget it. A node that does not answer but still has slots is not removed, since the
 // slots would be lost. Nor is a master whose slot is half moved.
+//
+// [Lab.Reset] brings the node back only if it began with slots, or as the master of a remaining node.
 func (l *Lab) RemoveNode(ctx context.Context, id string) error {
 	return l.record(change("del-node "+id), failsIfUnknown, l.removeNode(ctx, id))
 }
@@ -82,6 +92,7 @@ func (l *Lab) removeNode(ctx context.Context, id string) error {
 		}
 	}
 	l.unregisterNode(n)
+	l.setFate(n, staysAway)
 	if err := errors.Join(n.shutDown(), n.leaveEngine()); err != nil { // somebody may have started it again meanwhile
 		return err
 	}

@@ -92,6 +92,9 @@ func (l *Lab) moveSlots(ctx context.Context, m Move) (Moved, error) {
 		}
 		done.Of += len(g.slots)
 	}
+	if len(v.SlotsOf(m.To)) == 0 && v.Node(m.To).Role == Master { // its first slots are no failover
+		l.knownMasters.set(append(slices.Clip(l.incumbents()), view.Incumbent{ID: m.To}))
+	}
 	began, move := l.Clock().Now(), (*SlotMove).moveBatch
 	if m.Atomic {
 		move = (*SlotMove).moveAtomically

@@ -91,6 +91,7 @@ func helpSections() []helpSection {
 		{text("Processes and machines", "进程与机器"), processCommands()},
 		{text("Memory and disk", "内存与磁盘"), storageCommands()},
 		{text("Network: CLASS is client, replication, bus or sentinel", "网络：CLASS 是 client、replication、bus 或 sentinel"), append(linkCommands(), addressCommands()...)},
+		{text("More or fewer nodes", "增减节点"), resizeCommands()},
 		{text("Load", "负载"), loadCommands()},
 		{text("Cluster: what redis-cli --cluster does", "集群：相当于 redis-cli --cluster"), clusterCommands()},
 		{text("Time and the lab", "时间与实验环境"), timeCommands()},
@@ -247,6 +248,15 @@ func addressCommands() []CommandSpec {
 					{Words: "connections=close", Meaning: text("closes connections to a former master", "关闭到原主节点的连接")},
 					{Words: "connections=keep", Meaning: text("leaves them open", "保留这些连接")},
 				}}},
+	}
+}
+
+func resizeCommands() []CommandSpec {
+	return []CommandSpec{
+		{Name: "new-node", Args: "[NAME] [replica-of|sentinel-of MASTER]", parse: parseNewNode, harmless: true,
+			Help: text("start one more; a cluster's may be empty", "启动一个新节点；集群中可以是空节点")},
+		{Name: "remove-node", Args: "NODE", parse: parseRemoveNode,
+			Help: text("remove it, unless data could be lost", "移除节点；可能丢失数据时会拒绝")},
 	}
 }
 

@@ -69,11 +69,12 @@ type Lab struct {
 	mu           sync.Mutex
 	topology     Topology
 	nodes        []*Node
+	roster       roster
 	savedMoments []*Moment // see Remember
 	closed       bool
 }
 
-// Topology returns what the lab was asked to run, with the changes by AddNode and RemoveNode.
+// Topology returns what the lab was asked to run, with the nodes that were added, and without those that were removed.
 func (l *Lab) Topology() Topology {
 	l.mu.Lock()
 	defer l.mu.Unlock()

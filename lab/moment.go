@@ -40,6 +40,7 @@ type savedState struct {
 	Password string    `json:"password,omitempty"`
 
 	Nodes            savedNodes             `json:"nodes"`
+	Roster           *savedRoster           `json:"roster,omitempty"`
 	Configs          map[string]string      `json:"configs,omitempty"` // see Node.SavedConfig
 	Addresses        addresses.Snapshot     `json:"addresses"`
 	DNS              map[string]DNSFault    `json:"dns,omitempty"`
@@ -149,6 +150,11 @@ func (s *savedState) validate() error {
 	}
 	if err := s.Topology.Validate(); err != nil {
 		return err
+	}
+	if s.Roster != nil {
+		if err := s.Roster.Initial.Validate(); err != nil {
+			return err
+		}
 	}
 	for _, spec := range s.Topology.Nodes {
 		if !s.Nodes[spec.ID].isValid() || !s.Addresses.Nodes[spec.ID].IsValid() {

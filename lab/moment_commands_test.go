@@ -74,6 +74,9 @@ func commandExamples() map[string]commandExample {
 		"dns":      {"single names=yes", "", "node-1 missing", "dns"},
 		"endpoint": {"single endpoint=master", "", "delay=5s", "endpoint"},
 
+		"new-node":    {single, "", "replica-of node-1", "state"},
+		"remove-node": {pair, "", "node-2", "state"},
+
 		"load":    {single, "", "messages 5", "loads"},
 		"write":   {single, "", "node-1 100", "keys"},
 		"dataset": {single, "", "node-1 1mb", "dataset"},

@@ -28,6 +28,7 @@ func (l *Lab) stateParts() []statePart {
 		l.topologyPart(),
 		l.configsPart(),
 		l.addressesPart(),
+		l.rosterPart(), // a removed node must not take the address of another
 		l.dnsPart(),
 		l.linksPart(),
 		l.keyTimePart(), // nodes drop expired keys while they load
@@ -112,7 +113,7 @@ func (l *Lab) topologyPart() statePart {
 			return nil
 		},
 		restore: func(ctx context.Context, m *Moment) error {
-			return m.state.Nodes.register(ctx, l, m.state.Topology, m.state.Dir)
+			return m.state.Nodes.register(ctx, l, m.state.Roster.withInitialSpecs(m.state.Topology), m.state.Dir)
 		},
 	}
 }

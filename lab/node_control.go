@@ -44,6 +44,7 @@ func (l *Lab) registerNode(ctx context.Context, s NodeSpec) (*Node, error) {
 	}
 	l.topology.Nodes = append(l.topology.Nodes, s)
 	l.nodes = append(l.nodes, n)
+	l.roster.entries = append(l.roster.entries, rosterEntry{n, startsAgain})
 	return n, nil
 }
 

@@ -16,6 +16,9 @@ import (
 // and without data. Faults and loads end, and [Lab.Ledger] returns a new ledger. Events, logs and the clock's speed stay. Reset returns when
 // the lab is ready. It refuses to delete data in a folder that was given by [Dir].
 //
+// It undoes the commands new-node and remove-node, but keeps the nodes of [Lab.AddNode]. If those don't fit the
+// nodes' first roles, it refuses before it deletes anything.
+//
 // While a scenario with expectations plays, loads go on after a reset, and what happened before it still counts.
 //
 // In a [Strict] lab without a test, Reset also returns the failures since the last reset.
@@ -23,6 +26,9 @@ func (l *Lab) Reset(ctx context.Context) error {
 	if l.KeepsDir() {
 		err := say.Errorf("reset would delete the data that is kept in %s: start the lab without a folder of its own",
 			"reset 会删除保存在 %s 中的数据：请在启动时不指定目录", l.dir)
+		return l.record(change("reset"), failsIfUnknown, err)
+	}
+	if err := l.checkResettable(); err != nil {
 		return l.record(change("reset"), failsIfUnknown, err)
 	}
 	slips := l.slipsSinceReset()
@@ -49,7 +55,8 @@ func (l *Lab) reset(ctx context.Context) error {
 	earlier := l.evidenceToKeep(ctx)
 	stoppedAt := l.Clock().Now()
 	defer func() { l.resumeLoads(earlier.loads, l.Clock().Now().Sub(stoppedAt)) }()
-	err := l.clearParts()
+	surplus := l.recallNodes()
+	err := errors.Join(l.clearParts(), l.discardNodes(surplus))
 	l.beforeResets.evidence.Store(&earlier)
 	if err != nil {
 		return err
@@ -127,6 +134,7 @@ func (l *Lab) launchErasedNodes(ctx context.Context) error {
 	if err := errors.Join(err, l.writeNodesConfs()); err != nil {
 		return err
 	}
+	l.seedSentinelKnownNodes()
 	// A node that is refused by a later one dials again only after a second.
 	if ports, ok := l.backend.Faults().(interface{ ReserveAgain(string) }); ok {
 		for _, n := range l.Nodes() {

@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/program"
 	"redislab/lab/internal/scenario"
+	"redislab/lab/internal/topology"
 	"redislab/lab/textfile"
 )
 
@@ -189,6 +191,16 @@ func (scenarioLanguage) Nodes(topology string) ([]NodeSpec, error) {
 func (scenarioLanguage) CheckCommand(line string) error {
 	_, err := ParseCommand(line)
 	return err
+}
+
+func (scenarioLanguage) NewNode(line string, earlier []NodeSpec) (NodeSpec, bool) {
+	spec, args := LookupCommand(line)
+	r, err := parseNewNodeRequest(args)
+	if spec.Name != "new-node" || err != nil {
+		return NodeSpec{}, false
+	}
+	next := topology.NextID(r.role, lists.Map(earlier, func(s NodeSpec) string { return s.ID }))
+	return NodeSpec{ID: cmp.Or(r.id, next), Sentinel: r.role == SentinelRole}, true
 }
 
 // String returns the scenario as text. Control bytes and invalid UTF-8 become escapes that play as the same bytes.

@@ -48,12 +48,17 @@ func (k *knownMasters) set(masters []view.Incumbent) {
 	k.masters = masters
 }
 
+// incumbents returns the masters that wait-failover compares with.
+func (l *Lab) incumbents() []view.Incumbent {
+	if known := l.knownMasters.get(); known != nil {
+		return known
+	}
+	return l.Topology().plan().Incumbents()
+}
+
 // waitAnyFailover waits until a master has been replaced since noteMastersUnless, and returns the ID of the new master.
 func (l *Lab) waitAnyFailover(ctx context.Context, timeout time.Duration) (id string, err error) {
-	before := l.knownMasters.get()
-	if before == nil {
-		before = l.Topology().plan().Incumbents()
-	}
+	before := l.incumbents()
 	if len(before) == 0 {
 		return "", say.Errorf("only sentinels and clusters replace a master, so there is no failover to wait for",
 			"只有哨兵和集群会替换主节点，所以这里不会发生故障转移")

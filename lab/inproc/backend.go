@@ -28,6 +28,7 @@ type Backend struct {
 	shortcut        *netfault.Shortcut // nil except in process time
 	isSimulated     bool
 	isStaggered     bool  // no two timers of its nodes are due at the same instant
+	maxNewNodes     int   // see MaxNewNodes
 	memoryLimit     int64 // bytes of memory that a node may use, see Apart; 0 without it
 	scriptSemaphore chan struct{}
 	memoryBudget    *Budget
@@ -53,6 +54,14 @@ func Apart(memory int64) Option { return func(b *Backend) { b.memoryLimit = memo
 // Turns makes several backends of a process share a limit for scripts that take long. The channel has room for as many as may run at a
 // time, and the others wait. It only has an effect together with [Apart].
 func Turns(turns chan struct{}) Option { return func(b *Backend) { b.scriptSemaphore = turns } }
+
+// MaxNewNodes limits how many nodes from the command new-node a lab may have at a time. 0 means no limit.
+func MaxNewNodes(count int) Option { return func(b *Backend) { b.maxNewNodes = count } }
+
+// HasRoomAfter reports whether a lab with that many nodes from the command new-node may have another one.
+func (b *Backend) HasRoomAfter(newNodes int) bool {
+	return b.maxNewNodes == 0 || newNodes < b.maxNewNodes
+}
 
 // Recording makes a backend of [New] report its clients and their commands to a run in real time, see [explore.ProgramPlayer].
 func Recording(run *explore.Run) Option { return func(b *Backend) { b.exploreRun = run } }

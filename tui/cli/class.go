@@ -238,8 +238,12 @@ func (c *classroom) openStudentProgram(student string, theme *widget.Theme) (ser
 	}}, nil
 }
 
+// maxNewNodes is how many nodes a student may add to a lab.
+const maxNewNodes = 4
+
 func (c *classroom) newBackend() *inproc.Backend {
-	return inproc.New(inproc.Apart(int64(c.nodeMemoryMB)<<20), inproc.Turns(c.scriptSlots), inproc.Within(c.memoryBudget))
+	return inproc.New(inproc.Apart(int64(c.nodeMemoryMB)<<20), inproc.Turns(c.scriptSlots),
+		inproc.Within(c.memoryBudget), inproc.MaxNewNodes(maxNewNodes))
 }
 
 func (c *classroom) memoryOf(student string) int64 {

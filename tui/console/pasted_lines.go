@@ -172,6 +172,8 @@ func (m *Model) workingLabLine(spec lab.CommandSpec, args []string, node string)
 		return !slices.Contains(names, word) && !strings.HasPrefix(word, "key:") && !strings.HasPrefix(word, "slot:")
 	}
 	switch _, err := lab.ParseCommand(line); {
+	case spec.Name == "add-node" && len(args) == 0: // the node that it was typed at is hardly an empty one
+		return "new-node"
 	case spec.Args == "NODE" && (err != nil || slices.ContainsFunc(args, isStranger)):
 		return spec.Name + " " + node
 	case err != nil, strings.HasPrefix(spec.Args, "NODE ") && len(args) > 0 && isStranger(args[0]):

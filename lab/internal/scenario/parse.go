@@ -23,6 +23,8 @@ import (
 type Language interface {
 	Nodes(topology string) ([]backend.NodeSpec, error)
 	CheckCommand(line string) error
+	// NewNode returns the node that a line starts, so that later expectations may name it.
+	NewNode(line string, earlier []backend.NodeSpec) (backend.NodeSpec, bool)
 }
 
 // File is a parsed scenario.
@@ -159,6 +161,9 @@ func (f *File) parseLine(line string) error {
 	case typed.Node == "" && expect.Is(typed.Line):
 		return f.validateExpectation(typed.Line)
 	case typed.Node == "":
+		if s, ok := f.language.NewNode(typed.Line, f.nodes); ok {
+			f.nodes = append(f.nodes, s)
+		}
 		return f.language.CheckCommand(typed.Line)
 	case !balanced:
 		return say.Errorf("%q has unbalanced quotes", "%q 的引号不成对", typed.Line)

@@ -26,6 +26,10 @@ func (language) CheckCommand(line string) error {
 	return nil
 }
 
+func (language) NewNode(string, []backend.NodeSpec) (backend.NodeSpec, bool) {
+	return backend.NodeSpec{}, false
+}
+
 func TestParse(t *testing.T) {
 	f, err := scenario.Parse("\ufeff"+`# a title
 topology sentinel # three of them

@@ -76,11 +76,12 @@ func (w *writer) pinWinner(id string, v lab.View) {
 			}
 		}
 	case hasFailover(v) && !slices.ContainsFunc(w.steps, setsPriority):
-		if w.priorities[id] == 0 {
+		isInitial := slices.ContainsFunc(w.topology.Nodes, func(s lab.NodeSpec) bool { return s.ID == id })
+		if w.priorities[id] == 0 && isInitial {
 			w.priorities[id], w.preferred = firstPriority+len(w.preferred), append(w.preferred, id)
 		}
-		if slices.ContainsFunc(rivals, isAhead) && isReachable(v, id) {
-			w.priorities[id] = max(1, slices.Min(slices.Collect(maps.Values(w.priorities)))-1)
+		if (!isInitial || slices.ContainsFunc(rivals, isAhead)) && isReachable(v, id) {
+			w.priorities[id] = max(1, slices.Min(slices.AppendSeq([]int{firstPriority}, maps.Values(w.priorities)))-1)
 			w.code(`must(t, rdb(%q).ConfigSet(ctx, "replica-priority", "%d").Err()) // %s`, id, w.priorities[id], note)
 			w.awaitPriority(id, v)
 		}

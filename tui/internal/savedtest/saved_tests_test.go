@@ -190,6 +190,10 @@ func scriptedSessions() [][]string {
 	return [][]string{
 		{"one-to-many", "@node-1 SET time.Now %d` EX 5", "kill node-1", "@node-2 REPLICAOF NO ONE",
 			"@node-3 REPLICAOF {host:node-2} {port:node-2}", "@node-2 INCR n", "@node-3 GET n"},
+		{"cluster cluster-node-timeout=5000", "new-node", "redis-cli --cluster add-node node-7 node-1",
+			"new-node replica-of node-7", "reshard 10 node-1 node-7", "kill node-7", "remove-node node-7", "remove-node node-8"},
+		{"sentinel:3,1 down-after-milliseconds=5000", "new-node replica-of master", "new-node sentinel-of master",
+			"remove-node node-2", "kill node-1", "remove-node node-1", "remove-node sentinel-1"},
 		{"cluster:3,2 cluster-node-timeout=5000", "reshard 10 node-1 node-2", "isolate node-2", "heal", "kill node-3"},
 		{"cluster", "redis-cli -p node-4 shutdown", `echo "maxclients 99" >> node-4/redis.conf`, "redis-server node-4/redis.conf",
 			"@node-4 CLUSTER REPLICATE {id:node-1}", `printf '5\nnode-2\nall\nyes\n' | redis-cli --cluster reshard {addr:node-1}`},
@@ -216,7 +220,7 @@ func withoutFaults(source string) (mutants []string) {
 
 func TestSavedTestsPassAndNeedTheirFaults(t *testing.T) {
 	testset.All.Only(t)
-	seeds, count, scripts := 3, 1, scriptedSessions()[:1]
+	seeds, count, scripts := 3, 1, scriptedSessions()[:3]
 	if testset.Release.Runs() {
 		seeds, count, scripts = 30, 10, scriptedSessions()
 	}

@@ -31,7 +31,7 @@ func (j *Journal) steps(ctx context.Context, l *lab.Lab) (steps []step) {
 		if i > 0 {
 			s.before = steps[i-1].after
 		} else if s.before.isZero() {
-			s.before.View = l.Topology().View()
+			s.before.View = l.InitialTopology().View()
 			s.before.Loads = initialLoads(now.View)
 		}
 		s.after, s.until = now, now.at

@@ -79,6 +79,9 @@ func (m *menusModel) openFaultMenu() {
 	if m.seen.inCluster() {
 		all = append(all, m.reshardItem())
 	}
+	if m.canResize() {
+		all = append(all, m.resizeItem())
+	}
 	if more := m.deploymentFaults(); len(more) > 0 {
 		all = append(all, m.moreFaultsItem(more))
 	}

@@ -16,6 +16,7 @@ type menusModel struct {
 	step       *stepModel
 	notice     *noticeLine
 	runCommand func(line string) tea.Cmd // runs the command for the lab that the learner has put together
+	growth     growth
 
 	stack []openMenu
 }

@@ -62,6 +62,9 @@ func New(c *page.Common, v page.Visit, open func(kit.Exercise) (Session, error),
 	m.causes = &causesModel{common: c, run: run}
 	m.events = eventsModel{common: c, run: run, seen: seen, panel: m.panel, causes: m.causes, step: m.step}
 	m.menus = &menusModel{common: c, run: run, seen: seen, notice: notice, runCommand: m.step.runLabCommand}
+	if v.Lesson.Free {
+		m.menus.growth.typeLine = m.typeLabLine
+	}
 	m.own.step, m.own.menus, m.menus.step = m.step, m.menus, m.step
 	m.step.load(v.Lesson, v.Step, mode)
 	m.reset(v.Lesson.Topology())
@@ -72,6 +75,7 @@ func New(c *page.Common, v page.Visit, open func(kit.Exercise) (Session, error),
 func (m *Model) reset(topology lab.Topology) {
 	m.run.reset()
 	m.seen.reset(topology)
+	m.menus.growth.stop()
 	m.panel.close()
 	m.panel.closePager()
 	m.log.NewPage()
@@ -166,7 +170,7 @@ func (m *Model) dispatch(msg tea.Msg) tea.Cmd {
 		if msg.ChangesTopology() && !m.console.KnowsCommands() { // no node was running when the lesson began
 			cmd = tea.Batch(cmd, m.console.fetchCommandNames(m.seen.topologySpec.Nodes))
 		}
-		return tea.Batch(cmd, m.stage.Update(msg), m.step.handleReply(msg))
+		return tea.Batch(cmd, m.stage.Update(msg), m.step.handleReply(msg), m.continueGrowth(msg))
 	case page.Resumed:
 		return m.step.feed(step.Resumed{PausedFor: msg.PausedFor})
 	case console.LeaveMsg:

@@ -27,7 +27,7 @@ func (m *menusModel) reshardItem() faultMenuItem {
 }
 
 func (m *menusModel) runningMasters() (ids []string) {
-	for _, n := range m.seen.view.Nodes {
+	for _, n := range m.seen.view.WithoutOutsiders().Nodes {
 		if n.Role == lab.Master && n.State == lab.StateUp {
 			ids = append(ids, n.ID)
 		}
@@ -37,11 +37,7 @@ func (m *menusModel) runningMasters() (ids []string) {
 
 // askReshard asks for the master that gives slots, and then for the one that gets them.
 func (m *menusModel) askReshard() tea.Cmd {
-	slotsOf := map[string]int{}
-	for _, o := range m.seen.view.SlotMap() {
-		slotsOf[o.Node] += o.Last - o.First + 1
-	}
-	lang, masters := m.common.Lang, m.runningMasters()
+	lang, masters, slotsOf := m.common.Lang, m.runningMasters(), m.slotCounts()
 	askMaster := func(title string, isPossible func(id string) bool, next func(id string) tea.Cmd) tea.Cmd {
 		var choices []choice
 		for _, id := range masters {
@@ -58,7 +54,20 @@ func (m *menusModel) askReshard() tea.Cmd {
 	return askMaster(i18n.ReshardAskSource.In(lang), hasSlots, func(from string) tea.Cmd {
 		count, isOther := min(menuReshardSlots, slotsOf[from]), func(id string) bool { return id != from }
 		return askMaster(fmt.Sprintf(i18n.ReshardAskTargetFmt.In(lang), count), isOther, func(to string) tea.Cmd {
-			return m.injectFault(fmt.Sprintf("reshard %d %s %s over %s", count, from, to, menuReshardDuration))
+			return m.injectFault(reshardLine(count, from, to))
 		})
 	})
+}
+
+func reshardLine(count int, from, to string) string {
+	return fmt.Sprintf("reshard %d %s %s over %s", count, from, to, menuReshardDuration)
+}
+
+// slotCounts returns how many slots each master has.
+func (m *menusModel) slotCounts() map[string]int {
+	counts := map[string]int{}
+	for _, o := range m.seen.view.SlotMap() {
+		counts[o.Node] += o.Last - o.First + 1
+	}
+	return counts
 }

@@ -1,0 +1,121 @@
+package lab
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"redislab/lab/internal/lists"
+	"redislab/lab/say"
+	"redislab/lab/view"
+)
+
+// forgetInCluster makes the cluster forget a node that has left the lab, and returns what is left to do. It waits for
+// no node that is dead or frozen.
+func (l *Lab) forgetInCluster(ctx context.Context, gone *Node) []say.Text {
+	v, command := l.viewToJudge(ctx), []string{"CLUSTER", "FORGET", gone.ClusterID()}
+	knows := func(o NodeView) bool {
+		return o.Cluster != nil && slices.ContainsFunc(o.Cluster.Members, func(m Member) bool { return m.ID == command[2] })
+	}
+	if !slices.ContainsFunc(v.Nodes, knows) {
+		return nil
+	}
+	showStep(ctx, "%s> %s", say.Textf("each node", "每个节点").In(langOf(ctx)), strings.Join(command, " "))
+	var untold []string
+	for _, n := range l.clusterNodes() {
+		seen := v.Node(n.ID())
+		if seen.Answers() && seen.Cluster != nil && !knows(seen) {
+			continue
+		}
+		if !seen.Answers() || !n.obeys(ctx, command) {
+			untold = append(untold, n.ID())
+		}
+	}
+	if untold == nil {
+		return nil
+	}
+	return []say.Text{say.Textf("%s could not be told. Once all nodes are back, send each of them `%s`",
+		"没能通知 %s。等所有节点恢复后，请向每个节点发送 `%s`", strings.Join(untold, ", "), strings.Join(command, " "))}
+}
+
+// obeys sends a command past all faults, and reports whether the node has accepted it.
+func (n *Node) obeys(ctx context.Context, command []string) bool {
+	_, err := n.probeWithRetry(ctx, command)
+	return err == nil
+}
+
+// checkSentinelRemovable returns an error unless the other sentinels can forget this one. Otherwise it would still
+// count towards their majority.
+func (l *Lab) checkSentinelRemovable(v View, n *Node) error {
+	g := l.Topology().plan().GroupOf(n.ID())
+	if len(g.Sentinels) > 1 {
+		return checkCanResetSentinels(v, g, n.ID())
+	}
+	if len(g.Sentinels) == 1 && slices.ContainsFunc(l.InitialTopology().Nodes, func(s NodeSpec) bool { return s.Sentinel }) {
+		return say.Errorf("it is the last sentinel, and clients ask it for the master", "它是最后一个哨兵，客户端要向它询问主节点")
+	}
+	return nil
+}
+
+// checkCanResetSentinels returns an error if, after SENTINEL RESET, a sentinel would not find all nodes but gone
+// again. It could then promote no replica, or would never demote an old master.
+func checkCanResetSentinels(v View, g view.Group, gone string) error {
+	members := lists.Filter(slices.Concat(g.Nodes, g.Sentinels), func(id string) bool { return id != gone })
+	master, err := v.MasterIn(g)
+	for _, id := range members {
+		seen := v.Node(id)
+		isCut := func(other string) bool { return other != id && hasCutLink(v, id, other) }
+		isAttached := seen.Role == SentinelRole || id == master.Node || seen.LinkStatus == "up"
+		if !seen.Answers() || err == nil && !isAttached || slices.ContainsFunc(members, isCut) {
+			return say.Errorf("the sentinels can't be reset while %s is down or has a broken link",
+				"%s 已下线或链路中断，现在不能重置哨兵", id)
+		}
+	}
+	if err != nil || v.Replacing(g.Name) {
+		return say.Errorf("the sentinels can't be reset during a failover", "故障转移期间不能重置哨兵")
+	}
+	return nil
+}
+
+// forgetAtSentinels makes the sentinels of a group forget a node that has left the lab, and returns what is left to do.
+// They are reset one by one, so that the others can still replace the master.
+func (l *Lab) forgetAtSentinels(ctx context.Context, gone *Node, g view.Group) []say.Text {
+	command := []string{"SENTINEL", "RESET", g.Name}
+	left := lists.Filter(g.Sentinels, func(id string) bool { return id != gone.ID() })
+	for len(left) > 0 && l.resetSentinel(ctx, left[0], gone, g) {
+		left = left[1:]
+	}
+	if len(left) == 0 {
+		return nil
+	}
+	return []say.Text{say.Textf("%s may still list it. Once all nodes are back, send `%s` there, one by one",
+		"%s 可能还记着它。等所有节点恢复后，请逐个向这些哨兵发送 `%s`", strings.Join(left, ", "), strings.Join(command, " "))}
+}
+
+// resetSentinel reports whether a sentinel could be reset safely, and has found the other nodes again.
+func (l *Lab) resetSentinel(ctx context.Context, id string, gone *Node, g view.Group) bool {
+	v, sentinel := l.viewToJudge(ctx), l.Node(id)
+	if sentinel == nil || checkCanResetSentinels(v, g, gone.ID()) != nil {
+		return false
+	}
+	master, _ := v.MasterIn(g) // the check has found it
+	replicas := len(lists.Filter(v.Nodes, func(o NodeView) bool { return o.MasterID == master.Node }))
+	sentinels := len(lists.Filter(g.Sentinels, func(id string) bool { return id != gone.ID() }))
+	await := func(isDone func(View) bool) bool {
+		return l.awaitGossip(ctx, func(v View) []say.Text {
+			if isDone(v) {
+				return nil
+			}
+			return []say.Text{{En: id}}
+		}) == nil
+	}
+	if !await(func(v View) bool { return v.Node(master.Node).Replicas <= replicas }) { // or it would name the node again
+		return false
+	}
+	showStep(ctx, "%s> SENTINEL RESET %s", id, g.Name)
+	return sentinel.obeys(ctx, []string{"SENTINEL", "RESET", g.Name}) && l.viewToJudge(ctx).Node(id).Answers() &&
+		await(func(v View) bool {
+			w := v.Node(id).Sentinel.Master(g.Name)
+			return w != nil && w.Voters >= sentinels && len(w.Replicas) >= replicas
+		})
+}

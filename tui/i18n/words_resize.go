@@ -1,0 +1,26 @@
+package i18n
+
+// Adding and removing nodes in the faults menu.
+var (
+	ResizeItem         = text("nodes", "增减节点")
+	ResizeNote         = text("add or remove one", "添加或移除一个节点")
+	ResizeTitle        = text("Add or remove a node", "添加或移除节点")
+	ResizeAddMaster    = text("add a master", "添加主节点")
+	ResizeMasterNote   = text("it joins without slots", "加入集群时还没有槽")
+	ResizeAddReplica   = text("add a replica", "添加从节点")
+	ResizeReplicaNote  = text("it copies a master", "复制一个主节点")
+	ResizeAddSentinel  = text("add a sentinel", "添加哨兵")
+	ResizeSentinelNote = text("it watches the master", "监视主节点")
+	ResizeRemove       = text("remove a node", "移除节点")
+	ResizeRemoveNote   = text("never the last copy of any data", "不会移除数据的最后一份副本")
+	ResizeNeedsHealth  = text("fix the cluster first", "请先修复集群")
+	ResizeAskMaster    = text("For which master?", "为哪个主节点添加？")
+	ResizeAskRemoval   = text("Remove which node?", "移除哪个节点？")
+	ResizeReplicasFmt  = text("replicas: %d", "%d 个从节点")
+	ResizeReplicaOfFmt = text("replica of %s", "%s 的从节点")
+	ResizeGivesFmt     = text("its %d slots move first", "先迁走它的 %d 个槽")
+	ResizeOfferFmt     = text("%s has no slots yet. Move some there?", "%s 还没有槽，要迁一些过去吗？")
+	ResizeTakeFmt      = text("%d slots from %s", "从 %[2]s 迁入 %[1]d 个槽")
+	ResizeLater        = text("not now", "暂不迁移")
+	ResizeLaterNote    = text("later: /f, then e", "之后可以按 /f，再按 e")
+)
