@@ -169,7 +169,7 @@ func (l *Lab) checkTakesFollowers(v View, master *Node) error {
 		return say.Errorf("%s does not answer", "%s 没有响应", seen.ID)
 	case seen.Role != Master:
 		return say.Errorf("%s is not a master", "%s 不是主节点", seen.ID)
-	case isSuspect(v, seen.ID):
+	case isEndangered(v, seen.ID):
 		return say.Errorf("a failover may replace %s", "故障转移可能会替换 %s", seen.ID)
 	case master.spec.Cluster && v.WithoutOutsiders().Node(seen.ID).ID == "":
 		return say.Errorf("%s is not in the cluster yet: try `add-node %[1]s`", "%s 还没有加入集群：请试试 `add-node %[1]s`", seen.ID)
@@ -179,8 +179,14 @@ func (l *Lab) checkTakesFollowers(v View, master *Node) error {
 	return nil
 }
 
-func isSuspect(v View, id string) bool {
-	return slices.ContainsFunc(v.Suspects(), func(s view.Suspect) bool { return s.Node == id })
+// isEndangered reports whether a failover may replace a master. The doubts of a node that is cut off don't count.
+func isEndangered(v View, id string) bool {
+	isInDanger := func(s view.Suspect) bool {
+		return s.Node == id && (s.Condition != view.ConditionRunning || s.Replacing())
+	}
+	others := v.MastersExcept(id) // in a cluster, they may not have noticed a cut yet
+	unreachable := lists.Filter(others, func(o NodeView) bool { return hasCutLink(v, id, o.ID) })
+	return slices.ContainsFunc(v.Suspects(), isInDanger) || 2*len(unreachable) > len(others)
 }
 
 // startBeside gives a registered node its first start. In a cluster, it then follows master, unless that is nil.

@@ -44,11 +44,11 @@ func (l *Lab) retire(ctx context.Context, n *Node) ([]say.Text, error) {
 	if err := l.takeOut(ctx, n); err != nil {
 		return nil, err
 	}
-	ctx, cancel := l.life.UntilClosed(context.WithoutCancel(ctx)) // the node is gone, so its line must not fail
-	defer cancel()
 	if !n.spec.Cluster {
 		return l.forgetAtSentinels(ctx, n, group), nil
 	}
+	ctx, cancel := l.life.UntilClosed(context.WithoutCancel(ctx)) // one node that remembers would tell the others
+	defer cancel()
 	left := l.forgetInCluster(ctx, n)
 	l.publishEvent(n.ID(), EventLeave, say.Textf("%s has left the cluster", "%s 已离开集群", n.ID()), nil)
 	return left, nil
@@ -221,13 +221,24 @@ func (l *Lab) healthyMasters(v View, n *Node) []NodeView {
 		ids = []string{m.Node}
 	}
 	return lists.Filter(lists.Map(ids, v.Node), func(m NodeView) bool {
-		return m.ID != n.ID() && m.Answers() && m.Role == Master && !isSuspect(v, m.ID) && !isCutOff(v, m.ID)
+		return m.ID != n.ID() && m.Answers() && m.Role == Master && !isEndangered(v, m.ID)
 	})
 }
 
-// isCutOff reports whether a cluster's master has lost its links to most of the others, even if none has noticed yet.
-func isCutOff(v View, id string) bool {
-	others := v.MastersExcept(id)
-	unreachable := lists.Filter(others, func(o NodeView) bool { return hasCutLink(v, id, o.ID) })
-	return 2*len(unreachable) > len(others)
+// awaitFailoverBefore holds back a scenario's "remove-node" for a while, if its node is a dead master or the cluster
+// is just settling. The failover may take a little longer than when the line was typed.
+func (l *Lab) awaitFailoverBefore(ctx context.Context, line string) {
+	spec, args := LookupCommand(line)
+	if spec.Name != "remove-node" || len(args) != 1 {
+		return
+	}
+	_ = l.awaitGossip(ctx, func(v View) []say.Text { // the command itself refuses if it is still too early
+		masters, missing := v.WithoutOutsiders().Serving(l.Topology().Groups())
+		isDown := func(id string) bool { return !v.Node(id).Answers() }
+		isSettling := v.IsCluster() && len(v.Faults) == 0 && !slices.ContainsFunc(masters, isDown)
+		if isSettling || v.Node(args[0]).Ended() {
+			return missing
+		}
+		return nil
+	})
 }

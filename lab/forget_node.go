@@ -3,7 +3,9 @@ package lab
 import (
 	"context"
 	"slices"
+	"strconv"
 	"strings"
+	"time"
 
 	"redislab/lab/internal/lists"
 	"redislab/lab/say"
@@ -82,6 +84,10 @@ func checkCanResetSentinels(v View, g view.Group, gone string) error {
 func (l *Lab) forgetAtSentinels(ctx context.Context, gone *Node, g view.Group) []say.Text {
 	command := []string{"SENTINEL", "RESET", g.Name}
 	left := lists.Filter(g.Sentinels, func(id string) bool { return id != gone.ID() })
+	if len(left) > 1 && checkCanResetSentinels(l.lastView(), g, gone.ID()) == nil {
+		note := say.Textf("# the sentinels forget it one by one, which takes up to 10 s each", "# 哨兵逐个忘记它，每个最多需要 10 秒")
+		showStep(ctx, "%s", note.In(langOf(ctx)))
+	}
 	for len(left) > 0 && l.resetSentinel(ctx, left[0], gone, g) {
 		left = left[1:]
 	}
@@ -94,8 +100,13 @@ func (l *Lab) forgetAtSentinels(ctx context.Context, gone *Node, g view.Group) [
 
 // resetSentinel reports whether a sentinel could be reset safely, and has found the other nodes again.
 func (l *Lab) resetSentinel(ctx context.Context, id string, gone *Node, g view.Group) bool {
-	v, sentinel := l.viewToJudge(ctx), l.Node(id)
-	if sentinel == nil || checkCanResetSentinels(v, g, gone.ID()) != nil {
+	sentinel := l.Node(id)
+	if sentinel == nil || checkCanResetSentinels(l.viewToJudge(ctx), g, gone.ID()) != nil {
+		return false
+	}
+	err := l.Clock().Sleep(ctx, sentinel.timeUntilInfo(ctx, g.Name))
+	v := l.viewToJudge(ctx)
+	if err != nil || checkCanResetSentinels(v, g, gone.ID()) != nil {
 		return false
 	}
 	master, _ := v.MasterIn(g) // the check has found it
@@ -118,4 +129,21 @@ func (l *Lab) resetSentinel(ctx context.Context, id string, gone *Node, g view.G
 			w := v.Node(id).Sentinel.Master(g.Name)
 			return w != nil && w.Voters >= sentinels && len(w.Replicas) >= replicas
 		})
+}
+
+// timeUntilInfo returns how long it is until just before a sentinel next asks its master for the replicas. After a
+// reset, it can promote none of them until then.
+func (n *Node) timeUntilInfo(ctx context.Context, master string) time.Duration {
+	const period, margin = 10 * time.Second, 500 * time.Millisecond
+	replies, err := n.probeWithRetry(ctx, []string{"SENTINEL", "MASTER", master})
+	if err != nil {
+		return 0
+	}
+	fields := replies[0].Strings()
+	at := slices.Index(fields, "info-refresh")
+	if at < 0 || at+1 == len(fields) {
+		return 0
+	}
+	millis, _ := strconv.Atoi(fields[at+1]) // it is a number
+	return max(0, period-margin-time.Duration(millis)*time.Millisecond)
 }

@@ -89,7 +89,8 @@ func (c resizeCase) play(t *testing.T, l *lab.Lab) *lab.Lab {
 			if isRefused != (err != nil) || !strings.Contains(got, want) || !strings.Contains(fmt.Sprint(err), refusal) {
 				t.Fatalf("%s: got %q, %v", step, got, err)
 			}
-			if took := time.Since(began); strings.Contains(line, "-node") && took > 14*time.Second {
+			took, limit := time.Since(began), time.Duration(5+12*len(l.Sentinels()))*time.Second
+			if strings.Contains(line, "-node") && took > limit {
 				t.Errorf("%s took %s", line, took)
 			}
 		}
@@ -162,6 +163,15 @@ func TestLimitOfNewNodesSurvivesARewind(t *testing.T) {
 		testkit.Must(t, l.Close())
 		l = lab.Run(t, lab.Topology{}, inproc.Sim(inproc.MaxNewNodes(2)), lab.From(m))
 		resizeCase{script: add + " ! added 2 nodes; remove-node node-2; " + add + " = node-4"}.play(t, l)
+	})
+}
+
+func TestScenarioRemovesAMasterWhoseFailoverIsLate(t *testing.T) {
+	s, err := lab.ParseScenario("topology " + quickSentinel + "\n1s kill node-1\n2s remove-node node-1\n")
+	testkit.Must(t, err)
+	inproc.Simulate(t, topologyOf(t, quickSentinel), func(t *testing.T, l *lab.Lab) {
+		testkit.Must(t, s.Play(t.Context(), l))
+		testkit.Equal(t, "nodes", shortIDs(l), "2 3 s1 s2 s3")
 	})
 }
 

@@ -285,6 +285,7 @@ func (p scenarioPlayer) playAtLab(ctx context.Context, t TypedLine) (refused []R
 	note := func(reason string) { refused = slices.Compact(append(refused, Refusal{Reply: reason})) }
 	ctx = context.WithValue(ctx, onFailureKey{}, note)
 	if !program.IsFault(t.Line) {
+		p.lab.awaitFailoverBefore(ctx, t.Line)
 		err := p.lab.Do(ctx, t.Line)
 		return lists.Filter(refused, func(r Refusal) bool { return IsMalformed(r.Reply) }), err
 	}

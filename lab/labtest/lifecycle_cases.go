@@ -22,6 +22,7 @@ func lifecycleCases() []testCase {
 		{name: "start/bad-directive", body: testStartWithBadDirective},
 		{name: "start/bad-topology", body: testStartWithBadTopology},
 		{name: "start/add-node", body: testAddNode},
+		{name: "start/nodes-come-and-go", body: testNodesComeAndGo, isSlow: true},
 		{name: "life/kill-loses-what-was-not-saved", body: testKillLosesUnsaved},
 		{name: "life/stop-saves", body: testStopSaves},
 		{name: "life/restart-same-identity", body: testIdentityAfterRestart},

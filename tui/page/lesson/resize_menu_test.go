@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/play"
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/node/testset"
 	"redislab/tui/golden"
 	"redislab/tui/page"
 	"redislab/tui/page/lesson"
@@ -75,6 +76,7 @@ func (r *resizer) wantHealthy(nodes int) {
 }
 
 func TestMenuGrowsAndShrinksACluster(t *testing.T) {
+	testset.All.Only(t)
 	var done lab.Scenario
 	inproc.Bubble(t, func(t *testing.T) {
 		r := newResizer(t, "cluster")
@@ -100,7 +102,7 @@ func TestMenuGrowsAndShrinksACluster(t *testing.T) {
 		}
 	})
 
-	saved, err := lab.ParseScenario(done.String() + "expect lost 0\n")
+	saved, err := lab.ParseScenario(done.String() + "expect no lost writes\n")
 	if err != nil {
 		t.Fatal(err)
 	}
