@@ -121,7 +121,7 @@ func (l *Lab) SentinelAddrs() []string {
 func (l *Lab) FailoverOptions(end, master string) *redis.FailoverOptions {
 	addrs, password := l.SentinelAddrs(), ""
 	for _, n := range l.Sentinels() {
-		for _, w := range n.spec.Watches {
+		for _, w := range n.planned().Watches {
 			if m := l.Node(w.Master); w.Name == master && m != nil {
 				password = m.spec.Password()
 			}

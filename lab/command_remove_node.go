@@ -35,11 +35,6 @@ func parseRemoveNode(args []string) (commandFunc, error) {
 
 // retire removes a node without losing data, and returns what is left to do.
 func (l *Lab) retire(ctx context.Context, n *Node) ([]say.Text, error) {
-	if n.spec.Cluster {
-		if err := l.handOver(ctx, n); err != nil {
-			return nil, err
-		}
-	}
 	group := l.Topology().plan().GroupOf(n.ID())
 	if err := l.takeOut(ctx, n); err != nil {
 		return nil, err
@@ -118,13 +113,18 @@ func checkCanGiveSlots(v View, id string) error {
 	return nil
 }
 
-// takeOut ends a node and takes it out of the lab. It looks at the nodes under a lock, so that two removals don't rely
-// on each other's copy.
+// takeOut ends a node and takes it out of the lab. It holds a lock, so that two removals don't rely on each other's
+// copy, or give each other their slots.
 func (l *Lab) takeOut(ctx context.Context, n *Node) error {
 	l.beforeResets.resetting.Lock()
 	defer l.beforeResets.resetting.Unlock()
 	if l.Node(n.ID()) != n {
 		return l.errNoNode(n.ID())
+	}
+	if n.spec.Cluster {
+		if err := l.handOver(ctx, n); err != nil {
+			return err
+		}
 	}
 	v := l.viewToJudge(ctx)
 	if err := errors.Join(ctx.Err(), l.checkRemovable(ctx, v, n)); err != nil {
@@ -141,11 +141,7 @@ func (l *Lab) takeOut(ctx context.Context, n *Node) error {
 		_ = n.Stop(stopCtx) // shutDown ends it in any case
 	}
 	l.knownMasters.set(l.incumbents()) // before an heir takes the node's place
-	planned := lists.First(l.Topology().Nodes, func(s NodeSpec) bool { return s.ID == n.ID() })
-	l.unregisterNode(n)
-	l.mu.Lock()
-	l.topology = Topology(l.topology.plan().WithHeir(planned, master.Node))
-	l.mu.Unlock()
+	l.unregisterWithHeir(n, master.Node)
 	if err := errors.Join(n.shutDown(), n.leaveEngine()); err != nil {
 		return err
 	}

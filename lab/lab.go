@@ -68,7 +68,7 @@ type Lab struct {
 
 	mu           sync.Mutex
 	topology     Topology
-	nodes        []*Node
+	nodes        []*Node // like topology.Nodes
 	roster       roster
 	savedMoments []*Moment // see Remember
 	closed       bool

@@ -3,9 +3,9 @@ package lab
 import (
 	"cmp"
 	"os"
+	"slices"
 
 	"redislab/lab/internal/certs"
-	"redislab/lab/internal/lists"
 	"redislab/lab/internal/nodeconf"
 	"redislab/lab/internal/seal"
 	"redislab/lab/output"
@@ -14,13 +14,22 @@ import (
 )
 
 // conf returns what the node's configuration depends on.
-func (n *Node) conf() nodeconf.Node {
-	return nodeconf.Node{NodeSpec: n.spec, Place: n.lease.Place(), Dir: n.dir, TLS: n.lab.clientTLS != nil, ClusterID: n.ClusterID()}
+func (n *Node) conf() nodeconf.Node { return n.confAs(n.planned()) }
+
+func (n *Node) confAs(s NodeSpec) nodeconf.Node {
+	return nodeconf.Node{NodeSpec: s, Place: n.lease.Place(), Dir: n.dir, TLS: n.lab.clientTLS != nil, ClusterID: n.ClusterID()}
 }
 
 // conf returns what the configurations of all nodes depend on.
 func (l *Lab) conf() nodeconf.Deployment {
-	return nodeconf.Deployment{Nodes: lists.Map(l.Nodes(), (*Node).conf), Capabilities: l.backend.Capabilities(), UniqueID: l.clusterOrSentinelID}
+	l.mu.Lock()
+	nodes, specs := slices.Clone(l.nodes), slices.Clone(l.topology.Nodes)
+	l.mu.Unlock()
+	confs := make([]nodeconf.Node, len(nodes))
+	for i, n := range nodes {
+		confs[i] = n.confAs(specs[i])
+	}
+	return nodeconf.Deployment{Nodes: confs, Capabilities: l.backend.Capabilities(), UniqueID: l.clusterOrSentinelID}
 }
 
 // readConfig returns the text of the node's configuration file; "" if the file can't be read.

@@ -14,7 +14,7 @@ func (n partNode) PendingFailover(ctx context.Context, pod []orchestrate.Node) (
 		return n.pendingClusterFailover()
 	}
 	for _, s := range slices.Concat(pod, lists.Map(n.lab.Sentinels(), asOrchestrated)) {
-		for _, w := range s.Spec().Watches {
+		for _, w := range s.(partNode).planned().Watches {
 			if !n.canAsk(s.(partNode).Node) {
 				break
 			}

@@ -39,7 +39,7 @@ func (n *Node) prepareRestart(ctx context.Context, isNewPod bool) error {
 func (n *Node) askSentinels(ctx context.Context) map[string]string {
 	masters := map[string]string{}
 	for _, s := range n.lab.Sentinels() {
-		for _, w := range s.spec.Watches {
+		for _, w := range s.planned().Watches {
 			if masters[w.Master] != "" || !n.canAsk(s) {
 				continue
 			}

@@ -52,6 +52,10 @@ func resizeCases() []resizeCase {
 			"redis-cli -p node-1 set late 1; stop node-1; remove-node node-1 ! dump.rdb", "1 2 3 s1 s2 s3"},
 		{"names and IPs", quickSentinel + " names=yes ips=changing orchestrator=yes", "new-node replica-of master; " +
 			"new-node sentinel-of master; wait-ready; new-ip node-3; wait 30s; remove-node node-2; rewind", "1 3 s1 s2 s3 4 s4"},
+		{"the first master goes", quickSentinel + " endpoint=master disk=lost rejoin=sentinels requirepass=x",
+			"remove-node node-3; kill node-1; wait-failover; wait 3s; remove-node node-1; new-node replica-of master; " +
+				"wait-ready; wait 11s; kill node-2; wait-failover; restart node-2; restart sentinel-1; wait-ready 1m; intact",
+			"2 s1 s2 s3 4"},
 
 		{"a cluster", quickCluster, grown + "kill node-7; remove-node node-7 ! taken over; remove-node node-8 ! last copy; " +
 			"wait-failover = node-8; remove-node node-7; remove-node node-8; wait-ready; intact", "1 2 3 4 5 6"},

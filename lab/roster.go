@@ -109,6 +109,28 @@ func (l *Lab) InitialTopology() Topology {
 	return t.clone()
 }
 
+// planned is like Spec, but other nodes have taken the places of those that remove-node has removed.
+func (n *Node) planned() NodeSpec {
+	l := n.lab
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if i := slices.Index(l.nodes, n); i >= 0 {
+		return l.topology.Nodes[i]
+	}
+	return n.spec
+}
+
+// unregisterWithHeir is unregisterNode for a node whose place in the topology others take. master is the present
+// master of its group, if it has one.
+func (l *Lab) unregisterWithHeir(n *Node, master string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if i := slices.Index(l.nodes, n); i >= 0 {
+		l.nodes = append(l.nodes[:i:i], l.nodes[i+1:]...)
+		l.topology = Topology(l.topology.plan().Without(n.ID(), master))
+	}
+}
+
 func (l *Lab) setFate(n *Node, fate fateAtReset) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -56,7 +56,11 @@ func (l *Lab) readBackKey(ctx context.Context, g *Ledger, v View, key string, no
 	}
 	var findings []ledger.Finding
 	for _, id := range append([]string{m.Node}, m.Successors...) {
-		f, err := l.Node(id).compareWrites(ctx, g, key, now, id != m.Node)
+		n := l.Node(id)
+		if n == nil { // it was removed after the view
+			return ledger.Fate{}, l.errNoNode(id)
+		}
+		f, err := n.compareWrites(ctx, g, key, now, id != m.Node)
 		if err != nil {
 			return ledger.Fate{}, err
 		}

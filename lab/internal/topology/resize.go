@@ -107,10 +107,12 @@ func namesOneNode(d backend.Directive) bool {
 	return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(line, word) })
 }
 
-// WithHeir returns the topology in which others take the place of a node that it no longer has. master is the present
-// master of that node's group; "" in a cluster, where the heir matters only for the shape of the topology.
-func (t Plan) WithHeir(removed backend.NodeSpec, master string) Plan {
+// Without returns the topology without a node, whose place others take. master is the present master of that node's
+// group; "" in a cluster, where the heir matters only for the shape of the topology.
+func (t Plan) Without(id, master string) Plan {
+	removed := t.node(id)
 	t = t.Clone()
+	t.Nodes = slices.DeleteFunc(t.Nodes, func(s backend.NodeSpec) bool { return s.ID == id })
 	heir := removed.Follows
 	if heir == "" {
 		heir = master
