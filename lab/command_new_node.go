@@ -53,14 +53,14 @@ func parseNewNode(args []string) (commandFunc, error) {
 		}
 		err = l.record(n.change("new-node", "remove-node"), failsIfUnknown, nil)
 		t, isTerminal := ctx.Value(terminalKey{}).(Terminal)
-		switch {
-		case !isTerminal:
+		if !isTerminal {
 			return n.ID(), err
-		case r.role == Master:
-			return say.Sprintf(t.Lang, "%s runs at %s, empty and outside the cluster", "%s 已在 %s 上运行，是集群之外的空节点",
-				n.ID(), n.Addr()), err
 		}
-		return say.Sprintf(t.Lang, "%s runs at %s", "%s 已在 %s 上运行", n.ID(), n.Addr()), err
+		answer := say.Textf("%s runs at %s", "%s 已在 %s 上运行", n.ID(), n.Addr())
+		if r.role == Master {
+			answer = say.Textf("%s, empty and outside the cluster", "%s，是集群之外的空节点", answer)
+		}
+		return answer.In(t.Lang), err
 	}, err
 }
 
@@ -172,7 +172,8 @@ func (l *Lab) checkTakesFollowers(v View, master *Node) error {
 	case isEndangered(v, seen.ID):
 		return say.Errorf("a failover may replace %s", "故障转移可能会替换 %s", seen.ID)
 	case master.spec.Cluster && v.WithoutOutsiders().Node(seen.ID).ID == "":
-		return say.Errorf("%s is not in the cluster yet: try `add-node %[1]s`", "%s 还没有加入集群：请试试 `add-node %[1]s`", seen.ID)
+		return say.Errorf("%s is not in the cluster yet: try `add-node %[1]s`",
+			"%s 还没有加入集群：请试试 `add-node %[1]s`", seen.ID)
 	case !master.spec.Cluster && slices.Contains(chosen.Deposed, seen.ID):
 		return say.Errorf("%s has replaced %s", "%s 已取代 %s", chosen.Node, seen.ID)
 	}

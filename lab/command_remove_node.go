@@ -72,8 +72,8 @@ func (l *Lab) handOver(ctx context.Context, n *Node) error {
 		}
 	}
 	if slots > 0 {
-		showStep(ctx, "%s", say.Sprintf(langOf(ctx), "%s> CLUSTER SETSLOT …, MIGRATE … (%d slots go to the other masters)",
-			"%s> CLUSTER SETSLOT …, MIGRATE …（%d 个槽迁到其他主节点）", n.ID(), slots))
+		note := say.Textf("slots for the other masters: %d", "%d 个槽迁到其他主节点", slots)
+		showStep(ctx, "%s> CLUSTER SETSLOT …, MIGRATE …  # %s", n.ID(), note.In(langOf(ctx)))
 	}
 	if err := l.drainMaster(ctx, n); err != nil || slots == 0 {
 		return err

@@ -17,7 +17,8 @@ import (
 func (l *Lab) forgetInCluster(ctx context.Context, gone *Node) []say.Text {
 	v, command := l.viewToJudge(ctx), []string{"CLUSTER", "FORGET", gone.ClusterID()}
 	knows := func(o NodeView) bool {
-		return o.Cluster != nil && slices.ContainsFunc(o.Cluster.Members, func(m Member) bool { return m.ID == command[2] })
+		isGone := func(m Member) bool { return m.ID == gone.ClusterID() }
+		return o.Cluster != nil && slices.ContainsFunc(o.Cluster.Members, isGone)
 	}
 	if !slices.ContainsFunc(v.Nodes, knows) {
 		return nil
@@ -53,7 +54,8 @@ func (l *Lab) checkSentinelRemovable(v View, n *Node) error {
 	if len(g.Sentinels) > 1 {
 		return checkCanResetSentinels(v, g, n.ID())
 	}
-	if len(g.Sentinels) == 1 && slices.ContainsFunc(l.InitialTopology().Nodes, func(s NodeSpec) bool { return s.Sentinel }) {
+	beganWithSentinels := slices.ContainsFunc(l.InitialTopology().Nodes, func(s NodeSpec) bool { return s.Sentinel })
+	if len(g.Sentinels) == 1 && beganWithSentinels {
 		return say.Errorf("it is the last sentinel, and clients ask it for the master", "它是最后一个哨兵，客户端要向它询问主节点")
 	}
 	return nil

@@ -17,7 +17,8 @@ import (
 func (n *Node) conf() nodeconf.Node { return n.confAs(n.planned()) }
 
 func (n *Node) confAs(s NodeSpec) nodeconf.Node {
-	return nodeconf.Node{NodeSpec: s, Place: n.lease.Place(), Dir: n.dir, TLS: n.lab.clientTLS != nil, ClusterID: n.ClusterID()}
+	return nodeconf.Node{NodeSpec: s, Place: n.lease.Place(), Dir: n.dir, TLS: n.lab.clientTLS != nil,
+		ClusterID: n.ClusterID()}
 }
 
 // conf returns what the configurations of all nodes depend on.

@@ -26,9 +26,11 @@ func resizeCases() []resizeCase {
 		"new-node replica-of node-7 = node-8; reshard 100 node-1 node-7; wait 3s; "
 	return []resizeCase{
 		{"replicas", "one-to-many", "new-node replica-of master = node-4; wait-ready; remove-node node-2; rewind; " +
-			"remove-node master ! it is a master; new-node ! only a cluster; new-node node-2 replica-of node-1 ! node-5; " +
+			"remove-node master ! it is a master; new-node ! only a cluster; " +
+			"new-node node-2 replica-of node-1 ! node-5; " +
 			"new-node replica-of node-3 ! not a master; new-node a/b replica-of master ! use letters; intact", "1 3 4"},
-		{"the only live copy", "one-to-one", "kill node-1; remove-node node-2 ! last copy; remove-node node-1 ! last copy; " +
+		{"the only live copy", "one-to-one", "kill node-1; remove-node node-2 ! last copy; " +
+			"remove-node node-1 ! last copy; " +
 			"new-node replica-of node-1 ! does not answer", "1 2"},
 		{"the master came back empty", "one-to-one", "isolate node-2; kill node-1; wipe node-1; restart node-1; " +
 			"remove-node node-2 ! last copy; redis-cli -p node-2 save; pause node-2; remove-node node-2 ! last copy; " +
@@ -41,33 +43,43 @@ func resizeCases() []resizeCase {
 		{"the first sentinel", "one-to-one requirepass=x masterauth=x", "new-node sentinel-of master = sentinel-1; " +
 			"wait-ready; remove-node sentinel-1; intact", "1 2"},
 
-		{"sentinels", quickSentinel, "new-node sentinel-of master = sentinel-4; new-node replica-of master; wait-ready; " +
+		{"sentinels", quickSentinel, "new-node sentinel-of master = sentinel-4; " +
+			"new-node replica-of master; wait-ready; " +
 			"remove-node sentinel-1; remove-node node-2; wait-ready; kill node-1; wait-failover; wait 8s; " +
-			"remove-node node-1; wait-ready; rewind; wait-ready; kill master; wait-failover; checkpoint", "3 s2 s3 s4 4"},
+			"remove-node node-1; wait-ready; rewind; wait-ready; kill master; wait-failover; " +
+			"checkpoint", "3 s2 s3 s4 4"},
 		{"sentinels with faults", quickSentinel, "pause sentinel-2; remove-node sentinel-1 ! sentinel-2 is down; " +
 			"remove-node node-3 = SENTINEL RESET; remove-node sentinel-2; wait-ready; remove-node sentinel-1; " +
 			"remove-node sentinel-3 ! last sentinel; intact", "1 2 s3"},
-		{"a replaced master", quickSentinel, "isolate node-1; remove-node node-2 ! last copy; wait-failover; wait 3s; " +
+		{"a replaced master", quickSentinel, "isolate node-1; remove-node node-2 ! last copy; " +
+			"wait-failover; wait 3s; " +
 			"remove-node node-1 ! it is a master; new-node sentinel-of node-1 ! has replaced; " +
 			"redis-cli -p node-1 set late 1; stop node-1; remove-node node-1 ! dump.rdb", "1 2 3 s1 s2 s3"},
 		{"names and IPs", quickSentinel + " names=yes ips=changing orchestrator=yes", "new-node replica-of master; " +
-			"new-node sentinel-of master; wait-ready; new-ip node-3; wait 30s; remove-node node-2; rewind", "1 3 s1 s2 s3 4 s4"},
+			"new-node sentinel-of master; wait-ready; new-ip node-3; wait 30s; remove-node node-2; " +
+			"rewind", "1 3 s1 s2 s3 4 s4"},
 		{"the first master goes", quickSentinel + " endpoint=master disk=lost rejoin=sentinels requirepass=x",
-			"remove-node node-3; kill node-1; wait-failover; wait 3s; remove-node node-1; new-node replica-of master; " +
+			"remove-node node-3; kill node-1; wait-failover; wait 3s; remove-node node-1; " +
+				"new-node replica-of master; " +
 				"wait-ready; wait 11s; kill node-2; wait-failover; restart node-2; restart sentinel-1; wait-ready 1m; intact",
 			"2 s1 s2 s3 4"},
 
-		{"a cluster", quickCluster, grown + "kill node-7; remove-node node-7 ! taken over; remove-node node-8 ! last copy; " +
+		{"a cluster", quickCluster, grown + "kill node-7; remove-node node-7 ! taken over; " +
+			"remove-node node-8 ! last copy; " +
 			"wait-failover = node-8; remove-node node-7; remove-node node-8; wait-ready; intact", "1 2 3 4 5 6"},
 		{"first masters go", quickCluster + " requirepass=x", grown + "remove-node node-1; remove-node node-5; " +
-			"wait-ready; rewind; intact; remove-node node-6; remove-node node-2; wait-ready; intact; checkpoint", "3 4 7 8"},
+			"wait-ready; rewind; intact; remove-node node-6; remove-node node-2; wait-ready; intact; " +
+			"checkpoint", "3 4 7 8"},
 		{"a cluster with faults", quickCluster, "pause node-4; kill node-6; isolate node-5; wait 3s; " +
 			"new-node replica-of node-3; wait 3s; remove-node node-7 = node-4, node-6 could not be told; " +
 			"remove-node node-4 ! last copy; remove-node node-6; remove-node node-2; intact", "1 3 4 5"},
-		{"a cut-off master", quickCluster, "isolate node-1; remove-node node-5 ! last copy; remove-node node-1 ! can't move; " +
-			"wait 8s; remove-node node-1 ! last copy; heal; wait-ready; pause node-2; remove-node node-3 ! can't move; " +
+		{"a cut-off master", quickCluster, "isolate node-1; remove-node node-5 ! last copy; " +
+			"remove-node node-1 ! can't move; " +
+			"wait 8s; remove-node node-1 ! last copy; heal; wait-ready; pause node-2; " +
+			"remove-node node-3 ! can't move; " +
 			"new-node sentinel-of node-3 ! no sentinels", "1 2 3 4 5 6"},
-		{"spares", "cluster:3,0", "new-node; new-node replica-of node-4 ! not in the cluster; new-node replica-of node-1; " +
+		{"spares", "cluster:3,0", "new-node; new-node replica-of node-4 ! not in the cluster; " +
+			"new-node replica-of node-1; " +
 			"rewind; wait-ready; power-off node-4; remove-node node-4; open-slot 5 node-2; " +
 			"remove-node node-2 ! still moving", "1 2 3 5"},
 	}
@@ -127,7 +139,8 @@ func TestLabsGrowShrinkAndReset(t *testing.T) {
 				testkit.Equal(t, "nodes after a reset", shortIDs(l), initial)
 				for _, s := range first.Nodes {
 					seen := l.View(t.Context()).Node(s.ID)
-					testkit.Equal(t, s.ID, fmt.Sprint(seen.Role, seen.MasterID, seen.Keys), fmt.Sprint(s.Role(), s.Follows, int64(0)))
+					got := fmt.Sprint(seen.Role, seen.MasterID, seen.Keys)
+					testkit.Equal(t, s.ID, got, fmt.Sprint(s.Role(), s.Follows, 0))
 				}
 				doAll(t, l, "new-node replica-of node-1", "wait-ready")
 			})

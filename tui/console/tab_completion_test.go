@@ -19,7 +19,7 @@ func TestCompletion(t *testing.T) {
 		"@no":            "@node-",
 		"@lab ki":        "@lab kill ",
 		"@lab kill no":   "@lab kill node-",
-		"@lab new":       "@lab new-ip ",
+		"@lab new-i":     "@lab new-ip ",
 		"@lab dns * st":  "@lab dns * stale ",
 		"@lab dns st":    "@lab dns st",
 		"@node-2 GET ci": "@node-2 GET city:2 ",

@@ -57,10 +57,12 @@ var operations = []struct {
 	{"a cluster grows and shrinks", cluster, "new-node | wait 9s | add-node node-7 | wait-ready | " +
 		"new-node replica-of node-7 | wait 5s | reshard 200 node-1 node-7 | wait 9s | remove-node node-7 | " +
 		"remove-node node-8 | wait 9s | remove-node node-2", ""},
-	{"empty slots come and go", cluster, "new-node | add-node node-7 | wait-ready | reshard 1 node-1 node-7 | wait 9s | " +
+	{"empty slots come and go", cluster, "new-node | add-node node-7 | wait-ready | " +
+		"reshard 1 node-1 node-7 | wait 9s | " +
 		"remove-node node-7 | wait 9s | remove-node node-1", ""},
 	{"sentinels come and go", sentinels, "new-node sentinel-of master | new-node replica-of master | wait 15s | " +
-		"remove-node sentinel-1 | remove-node node-2 | wait 9s | kill node-1 | wait-failover | wait 9s | remove-node node-1",
+		"remove-node sentinel-1 | remove-node node-2 | wait 9s | kill node-1 | wait-failover | wait 9s | " +
+		"remove-node node-1",
 		failing},
 	{"replicas come and go", "one-to-many", "new-node replica-of master | wait 9s | remove-node node-2", ""},
 	{"replica restarts", "one-to-many", "kill node-2 | wait 4s | restart node-2", ""},

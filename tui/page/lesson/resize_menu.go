@@ -147,7 +147,7 @@ func (m *menusModel) askRemoval() tea.Cmd {
 		case n.Role == lab.Master && !m.seen.inCluster():
 			c.whyNot = i18n.MasterMark.In(lang)
 		case slotsOf[n.ID] > 0:
-			c.note = fmt.Sprintf(i18n.ResizeGivesFmt.In(lang), slotsOf[n.ID])
+			c.note = fmt.Sprintf(i18n.ResizeGivesFmt.For(slotsOf[n.ID]).In(lang), slotsOf[n.ID])
 		case n.MasterID != "":
 			c.note = fmt.Sprintf(i18n.ResizeReplicaOfFmt.In(lang), n.MasterID)
 		}
@@ -166,7 +166,7 @@ func (m *menusModel) offerReshard(taker string, ran []string) {
 	var choices []choice
 	for _, from := range m.runningMasters() {
 		if count := min(menuReshardSlots, (slotsOf[from]+1)/2); count > 0 {
-			label := fmt.Sprintf(i18n.ResizeTakeFmt.In(lang), count, from)
+			label := fmt.Sprintf(i18n.ResizeTakeFmt.For(count).In(lang), count, from)
 			choices = append(choices, choice{label: label, pick: m.runs(reshardLine(count, from, taker))})
 		}
 	}
