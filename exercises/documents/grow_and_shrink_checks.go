@@ -2,6 +2,7 @@ package documents
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -130,6 +131,7 @@ func expectReadsOf(keys ...string) kit.Check {
 				if calls < before { // the node has restarted
 					before = 0
 				}
+				r.Cite(ctx, fmt.Sprint("cmdstat_get:calls=", calls), r.Say("was %d", "之前为 %d", before))
 				wanted[owner.Node]++
 				if calls-before < wanted[owner.Node] {
 					return "", r.Errorf("%s has yet to run a GET for %s", "%s 还没有为 %s 执行 GET", owner.Node, key)

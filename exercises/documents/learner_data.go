@@ -40,6 +40,7 @@ func expectAnyKey(node string) kit.Check {
 		if err != nil {
 			return "", err
 		}
+		r.Cite(ctx, "", r.Say("all its keys; any of them counts", "它全部的键，任何一个都算"))
 		return countKeys(r, data), expect.ErrorIf(r, len(data) == 0, "expected at least 1", "至少应有 1 个")
 	})
 }

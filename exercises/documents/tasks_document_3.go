@@ -48,7 +48,7 @@ func lateWriteTask() kit.Step {
 			expectLateWrite(),
 			isAttached,
 			expect.Both(expect.Reply(node1, "1", "EXISTS", lateKey), expectCopy(node1, node2)).
-				Named("the write has reached node-1", "这次写入到达了 node-1"),
+				Named("node-1 has late, and the same data as node-2", "node-1 上有 late，且数据与 node-2 相同"),
 		},
 		OtherRoutes: []kit.Route{
 			{Name: "file", Commands: []kit.Cmd{

@@ -179,6 +179,7 @@ func expectSentinelsCanAgree() kit.Check {
 				if err != nil { // its text would name the cause
 					return "", r.Errorf("%s couldn't", "%s 还不能", id)
 				}
+				r.Cite(ctx, "Quorum and failover authorization can be reached", "")
 			}
 			return "OK", nil
 		}).In(expect.GossipWithin)

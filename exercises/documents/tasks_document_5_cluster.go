@@ -36,7 +36,7 @@ func assembleTask() kit.Step {
 		Checks: []kit.Check{
 			handedOver.In(expect.GossipWithin).
 				Named("the slot of "+key+" has finished moving to "+target, key+" 所在的槽已迁移到 "+target),
-			expect.Get(target, key, value).Named(target+" has that key, with its value", target+" 上有这个键，值没有变"),
+			expect.Get(target, key, value),
 			expectOnlySlotMoved(slot),
 			ruleKeepMarked(key),
 		},

@@ -39,5 +39,6 @@ var (
 	ListOfItemsFmt    = plural("%d item", "%d items", "%d 个元素")
 	SourceSeparator   = text(", ", "、")
 	BeforeTheStep     = text("earlier", "之前")
+	Unchanged         = text("same", "未变")
 	WasBeforeFmt      = text("was %s", "之前为 %s")
 )

@@ -18,6 +18,7 @@ func BusMessages(ctx context.Context, r *kit.Run, node, kind string) (int64, err
 	}
 	_, after, found := strings.Cut(text, "cluster_stats_messages_"+kind+":")
 	if !found {
+		r.Cite(ctx, "cluster_stats_messages_"+kind+":0", r.Say("Redis omits a count of 0", "Redis 不列出为 0 的计数"))
 		return 0, nil
 	}
 	number, _, _ := strings.Cut(after, "\r\n")

@@ -134,7 +134,8 @@ func resynced(replica, master string, want Resync, pick func(string, []lab.Event
 		if err != nil {
 			return "", err
 		}
-		r.CiteFrom(ctx, n.ID(), "master_link_status:up", seen)
+		r.CiteFrom(ctx, n.ID(), "master_link_status:up",
+			r.Say("its log: PSYNC got %s", "它的日志：PSYNC 得到 %s", string(got)))
 		return seen, ErrorIf(r, served == 0, "%s hasn't served it in this step", "这不是 %s 在这一步里提供的", master)
 	}).In(SyncWithin)
 }

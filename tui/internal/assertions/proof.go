@@ -134,6 +134,8 @@ func proofOf(c kit.Citation, r kit.Result, lang kit.Lang) Proof {
 	case text != "":
 	case listLen(c.Cmd) > maxListItems: // its beginning would prove nothing
 		text = fmt.Sprintf(i18n.ListOfItemsFmt.For(listLen(c.Cmd)).In(lang), listLen(c.Cmd))
+	case listLen(c.Cmd) > 1 && c.Err == nil: // one long value mustn't push the others off the screen
+		text = longItemPattern.ReplaceAllString(strings.Join(replyLines(c.Call), " "), "$1…")
 	default:
 		text = dialErrorPattern.ReplaceAllString(strings.Join(replyLines(c.Call), " "), "err: ")
 	}
@@ -142,6 +144,9 @@ func proofOf(c kit.Citation, r kit.Result, lang kit.Lang) Proof {
 		Parts: []Part{{ShortenIDs(oneLine(text)), ShortenIDs(oneLine(note))}},
 	}
 }
+
+// longItemPattern matches an item of a list that is longer than a node ID.
+var longItemPattern = regexp.MustCompile(`([^\s\[\]]{8})[^\s\[\]]{33,}`)
 
 // dialErrorPattern matches what stands before the cause of a failed connection. The proof names the node already.
 var dialErrorPattern = regexp.MustCompile(`^err: dial tcp \S+: (connect: )?`)

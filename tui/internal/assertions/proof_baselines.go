@@ -33,8 +33,8 @@ func withBaselines(proofs []Proof, r kit.Result, lang kit.Lang) []Proof {
 	return proofs
 }
 
-// compared notes beside each part what it was before. If some parts have changed, these come first, and the others get
-// no note.
+// compared notes beside each part what it was before. If some parts have changed, these come first, and the others are
+// only called unchanged.
 func compared(now, before []Part, lang kit.Lang) []Part {
 	var changed, others, all []Part
 	for _, part := range now {
@@ -46,9 +46,12 @@ func compared(now, before []Part, lang kit.Lang) []Part {
 		all = append(all, noted)
 		if ok && old != part.Text {
 			changed = append(changed, noted)
-		} else {
-			others = append(others, part)
+			continue
 		}
+		if ok {
+			part.Note = joinOnce(part.Note, i18n.Unchanged.In(lang))
+		}
+		others = append(others, part)
 	}
 	if changed == nil {
 		return all

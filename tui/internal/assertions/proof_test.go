@@ -61,7 +61,7 @@ func TestProofs(t *testing.T) {
 		{"what has changed comes first", kit.Trace{Calls: []kit.Call{get, info1}, Citations: []kit.Citation{
 			{Call: earlier, Part: "a:1", Before: true}, {Call: earlier, Part: "b:1", Before: true},
 			{Call: info1, Part: "a:1"}, {Call: info1, Part: "b:2"},
-		}}, "", `node-1 Get("foo") → "bar"` + "\n" + `node-1 Info("all") → b:2 (was 1), a:1`},
+		}}, "", `node-1 Get("foo") → "bar"` + "\n" + `node-1 Info("all") → b:2 (was 1), a:1 (same)`},
 		{
 			"events besides a call",
 			kit.Trace{Calls: []kit.Call{get}, Sources: []kit.Source{kit.FromEvents}}, "2 votes",
