@@ -67,7 +67,8 @@
 //
 // # Details of the images
 //
-// README.md explains the ordinary use. The licence texts are in the images' root folder. make image BASE=IMAGE replaces Debian's image.
+// README.md and REFERENCE.md explain the ordinary use.
+// The licence texts are in the images' root folder. make image BASE=IMAGE replaces Debian's image.
 // That base needs a shell, coreutils and setpriv, and gets gosu, nc and procps only if it has apt.
 //
 // make image tags each image twice: as latest, and with VERSION or else the commit. IMAGE_PREFIX=registry.example.com/team/ puts a

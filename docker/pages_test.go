@@ -29,15 +29,17 @@ type pageExample struct {
 }
 
 func pageExamples() []pageExample {
-	const sameSteps = "; TestOneContainer takes the same steps in Go"
+	const noTestcontainers = "Debian lacks Testcontainers for it; TestOneContainer takes the same steps in Go"
 	return []pageExample{
 		{page: "README.md", name: "compose", mark: "docker/up sentinel", run: runComposeExample},
 		{page: "README.md", name: "backend", mark: "redis-cli -p 7001", run: runBackendExample},
 		{page: "README.md", name: "image", mark: "make containers", run: runImageExample},
-		{page: "README.md", name: "one container", mark: "docker run", run: runOneContainerExample},
-		{page: "README.md", name: "Python", mark: "DockerContainer(", whyNot: "Debian lacks Testcontainers for Python" + sameSteps},
-		{page: "README.md", name: "Java", mark: "GenericContainer<>(", whyNot: "Debian lacks Testcontainers for Java" + sameSteps},
-		{page: "README.md", name: "Node", mark: "await new GenericContainer(", whyNot: "Debian lacks Testcontainers for Node" + sameSteps},
+		{page: "README.md", name: "failover", mark: "TestFailoverInContainers", run: runFailoverExample},
+		{page: "README.md", name: "export", mark: "WITH=docker", whyNot: "TestExportWithDocker in package lab runs it"},
+		{page: "REFERENCE.md", name: "one container", mark: "docker run", run: runOneContainerExample},
+		{page: "REFERENCE.md", name: "Python", mark: "DockerContainer(", whyNot: noTestcontainers},
+		{page: "REFERENCE.md", name: "Java", mark: "GenericContainer<>(", whyNot: noTestcontainers},
+		{page: "REFERENCE.md", name: "Node", mark: "await new GenericContainer(", whyNot: noTestcontainers},
 		{page: "TESTS.md", name: "cluster", mark: "docker.RunCluster(", run: runClusterExample},
 		{page: "TESTS.md", name: "service", mark: `"my-service"`, run: runServiceExample},
 		{page: "HOSTS.md", name: "swarm", mark: "docker stack deploy", run: runSwarmExample},
@@ -135,8 +137,8 @@ func runImageExample(t *testing.T, block string) {
 		t.Skip("this machine's server doesn't run in a container")
 	}
 	files := must(docker.WithLibraries(t.Context(), testset.Peer(t, "redis-server"), "/usr/bin/redis-server"))(t)
-	command, _, _ := strings.Cut(strings.TrimPrefix(block, "$ "), "IMAGE=")
-	command += "IMAGE=" + must(docker.BuildImage(t.Context(), "scratch", files))(t)
+	command, _, _ := strings.Cut(strings.TrimPrefix(block, "$ "), "\n")
+	command += " IMAGE=" + must(docker.BuildImage(t.Context(), "scratch", files))(t)
 	cmd := exec.CommandContext(t.Context(), testset.Peer(t, "script"), "-qec", command, os.DevNull)
 	cmd.Dir, cmd.Env = "..", append(os.Environ(), "NO_COLOR=1", "LC_ALL=C.UTF-8")
 	out, err := cmd.CombinedOutput()
@@ -146,6 +148,17 @@ func runImageExample(t *testing.T, block string) {
 		if err != nil || !strings.Contains(string(out), strings.TrimSpace(line)) {
 			t.Fatalf("%s: %v; want %q in:\n%s", command, err, line, out)
 		}
+	}
+}
+
+// runFailoverExample runs a whole test file, without the reaper, whose image may be missing.
+func runFailoverExample(t *testing.T, block string) {
+	program := compileStatic(t, "test", "-c", "-vet=off", writeTestFile(t, "containers_test.go", block))
+	cmd := exec.CommandContext(t.Context(), program, "-test.v")
+	cmd.Env = append(os.Environ(), "TESTCONTAINERS_RYUK_DISABLED=true")
+	out, err := cmd.CombinedOutput()
+	if err != nil || !strings.Contains(string(out), "--- PASS: TestFailoverInContainers") {
+		t.Fatalf("%v\n%s", err, out)
 	}
 }
 
@@ -241,7 +254,7 @@ func runComposeExample(t *testing.T, block string) {
 	}
 }
 
-// runBackendExample runs the page's first command, and compares the start of its output with the block.
+// runBackendExample runs the guide's redislab up, and compares the start of its output with the block.
 func runBackendExample(t *testing.T, block string) {
 	needImages(t) // make image also builds bin/redislab
 	command := strings.Fields(findSubmatches("`(bin/redislab up [^`]+)`", mustReadFile(t, "README.md"))[0])

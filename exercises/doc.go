@@ -47,9 +47,25 @@
 //	trouble              challenges
 //	incidents            challenges from public reports
 //
-// # Rarer cases in writing a lesson
+// # Adding or changing a built-in lesson
 //
-// README.md has the main rules.
+// Put NAME.en.md and NAME.zh.md in the chapter's folder, with _ for each - in NAME. List the lesson in that folder's
+// lessons.go. The lesson's actions and checks are either lab blocks in the English file, or Go code: see [kit].
+//
+//   - Try to fit each step, with its commands or question, in 12 lines of 76 columns. End with what the learner
+//     should do.
+//   - Say what the step will do, because the learner predicts its result before it runs. Don't describe what the
+//     lesson's Begin function sets up.
+//   - Check the outcome of each change with a go-redis call. TestLessons verifies that at least one check fails until
+//     the step is solved.
+//   - A step's checks must all hold at the same time. If a check looks for a temporary state, mark it with Once.
+//   - Vary the right choice's position and length. A test fails if one position, or the longest or shortest choice, is
+//     right in over 60 % of a chapter.
+//   - Don't rename lessons, steps or choices, because saved progress refers to them.
+//
+// documents/tasks.go has the rules for tasks.
+//
+// # Rarer cases in writing a lesson
 //
 // When you merge lessons, list the old steps in the field Was, so that saved progress still counts.
 //

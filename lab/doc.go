@@ -60,7 +60,7 @@
 // [Lab.MoveSlots] reshards. [Lab.HearMessages] decodes what nodes send each other. [Lab.RecordBus] records the cluster
 // bus, and [Lab.View] shows who owns which slots and what each node believes.
 //
-// A new cluster lists its replicas as "loading", so clients read only from the masters. README.md says how to wait.
+// A new cluster lists its replicas as "loading", so clients read only from the masters. TESTS.md says how to wait.
 //
 // # Going back
 //

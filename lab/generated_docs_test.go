@@ -51,7 +51,7 @@ func TestManualOfBackends(t *testing.T) {
 	testset.NeedPeers(t)
 	table, err := backendTable(t)
 	testset.Uses(t, "docker", err)
-	generatedSection{"README.md", "backends", table}.check(t)
+	generatedSection{"TESTS.md", "backends", table}.check(t)
 }
 
 func (p generatedSection) check(t *testing.T) {
@@ -78,7 +78,7 @@ func (p generatedSection) check(t *testing.T) {
 	}
 }
 
-// readmeExamples returns the functions of a test file that README.md and EXPLORE.md show, as Markdown.
+// readmeExamples returns the functions of a test file that TESTS.md and EXPLORE.md show, as Markdown.
 func readmeExamples(t *testing.T) (all []generatedSection) {
 	t.Helper()
 	src, err := os.ReadFile("inproc/manual_test.go")
@@ -95,7 +95,7 @@ func readmeExamples(t *testing.T) (all []generatedSection) {
 		if !ok {
 			continue
 		}
-		page := "README.md"
+		page := "TESTS.md"
 		if slices.Contains([]string{"TestOrdersSurvive", "ordersSurvive", "TestOrdersRecover"}, f.Name.Name) {
 			page = "EXPLORE.md"
 		}

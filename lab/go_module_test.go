@@ -64,7 +64,8 @@ func TestUseItFromYourModule(t *testing.T) {
 	for _, program := range []string{"git", "bash", "make"} {
 		testset.Peer(t, program)
 	}
-	blocks := append(codeBlocks(t, "README.md", "Use it from your module"), codeBlocks(t, "README.md", "Share one release between modules")...)
+	blocks := slices.Concat(codeBlocks(t, "README.md", "Use it from your module"),
+		codeBlocks(t, "TESTS.md", "Share one release between modules"))
 	if len(blocks) != 5 {
 		t.Fatalf("%d code blocks, want a test, the steps with a copy, a release, a local URL, and the steps with that release", len(blocks))
 	}
@@ -75,7 +76,7 @@ func TestUseItFromYourModule(t *testing.T) {
 		if err := os.RemoveAll(shop); err != nil {
 			t.Fatal(err)
 		}
-		if err := os.CopyFS(shop, fstest.MapFS{"shop_test.go": {Data: []byte(test)}}); err != nil {
+		if err := os.CopyFS(shop, fstest.MapFS{"failover_test.go": {Data: []byte(test)}}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -95,6 +96,7 @@ func TestUseItFromYourModule(t *testing.T) {
 		t.Errorf("the README's test did not run:\n%s", out)
 	}
 	checkShop("with a copy")
+	followGuide(t, u, shop)
 	if !testset.Release.Runs() {
 		return // each way compiles the module again
 	}
@@ -110,6 +112,28 @@ func TestUseItFromYourModule(t *testing.T) {
 	newShop()
 	u.run(shop, withRelease)
 	checkShop("with a local URL")
+}
+
+// followGuide takes the guide's steps after the first test, in the module that has that test.
+func followGuide(t *testing.T, u *freshCloneUser, shop string) {
+	save := func(name, code string) {
+		if err := os.WriteFile(filepath.Join(shop, name), []byte(code), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	sweep := codeBlocks(t, "README.md", "Try a fault at every command")
+	save("cluster_test.go", codeBlocks(t, "README.md", "Use a cluster")[0])
+	save("sweep_test.go", sweep[0])
+	duration := regexp.MustCompile(`\([\d.]+s\)`)
+	out := duration.ReplaceAllString(u.run(shop, "! go test -run TestRedeem"), "")
+	if want := duration.ReplaceAllString(sweep[1], ""); !strings.Contains(out, want) {
+		t.Errorf("the sweep prints:\n%s\nThe guide shows:\n%s", out, want)
+	}
+	save("sweep_test.go", strings.Replace(sweep[0], "c.Dialer()", "c.Dialer(), MaxRetries: -1", 1))
+	out = u.run(shop, "go test -v -run 'TestRedeem|TestCluster'")
+	if !strings.Contains(out, "--- PASS: TestRedeem ") || !strings.Contains(out, "--- PASS: TestCluster ") {
+		t.Errorf("want both tests to pass:\n%s", out)
+	}
 }
 
 // containerTest is a user's failover test in containers.
@@ -160,8 +184,7 @@ func TestExportWithDocker(t *testing.T) {
 	if err := os.CopyFS(shop, fstest.MapFS{"shop_test.go": {Data: []byte(containerTest)}}); err != nil {
 		t.Fatal(err)
 	}
-	steps := codeBlocks(t, "README.md", "Use it from your module")[1]
-	out := u.run(shop, strings.Replace(steps, " export ", " export WITH=docker ", 1))
+	out := u.run(shop, codeBlocks(t, "../docker/README.md", "Test a failover in Go")[1])
 	if !regexp.MustCompile(`(?m)^ok\s+example.com/shop`).MatchString(out) {
 		t.Errorf("the test did not run:\n%s", out)
 	}
@@ -180,7 +203,7 @@ func TestInstallWithGo(t *testing.T) {
 	u := newFreshCloneUser(t)
 	u.env = append(u.env, "GOMODCACHE="+filepath.Join(u.home, "modules"), "GOPATH="+filepath.Join(u.home, "go"), "GOBIN=", "XDG_STATE_HOME="+u.home)
 	u.run(u.home, "git -C server/tools/redislab.git update-ref refs/heads/main HEAD")
-	u.run(t.TempDir(), strings.Join(codeBlocks(t, "../tui/README.md", "Install it"), ""))
+	u.run(t.TempDir(), strings.Join(codeBlocks(t, "../tui/REFERENCE.md", "Install it"), ""))
 	for _, backend := range []string{"proc", "docker"} {
 		u.run(u.home, "go/bin/redislab run --backend "+backend+" single/first-node")
 	}

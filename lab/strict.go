@@ -20,7 +20,7 @@ const strictEnvVar = "REDISLAB_STRICT"
 //	l.Cut("node-2", "node-3") // fails the test: two replicas never talk
 //
 // Strict doesn't know what a test means to do. A kill always strikes, even on the wrong shard or after the call that it
-// should disturb. So also assert that your client has met the fault, as README.md shows.
+// should disturb. So also assert that your client has met the fault, as TESTS.md shows.
 //
 // A deferred repair may be empty if its fault has been ended already. A fault that is sent with [Node.Do] only gives a
 // warning. Without the test's source, as after go test -c, the lab can't see a discarded error. It then prints each

@@ -15,7 +15,8 @@ import (
 	"redislab/lab/inproc"
 )
 
-// The functions of this file are the examples in lab/README.md and lab/EXPLORE.md: go test ./lab -run TestManual -rewrite copies them there.
+// The functions of this file are the examples in lab/TESTS.md and lab/EXPLORE.md.
+// go test ./lab -run TestManual -rewrite copies them there.
 
 // shop stands for a service under test.
 type shop struct{ redis.UniversalClient }
@@ -43,36 +44,6 @@ func (s shop) has(ctx context.Context, id string) (bool, error) {
 	return n == 1, err
 }
 
-func TestReadsGoOnWithoutTheMaster(t *testing.T) {
-	l := inproc.Run(t, lab.OneToMany(2), lab.Strict()) // a master and two replicas, in sync
-	replica := redis.NewClient(&redis.Options{Addr: l.MustNode("node-2").Addr()})
-	defer replica.Close()
-
-	l.Master(t).Kill()
-
-	if _, err := (shop{replica}).has(t.Context(), "7"); err != nil {
-		t.Error(err)
-	}
-}
-
-func TestOrdersAfterAFailover(t *testing.T) {
-	// Three sentinels, two replicas. By default sentinels wait for 30 s before they replace a master.
-	topology := lab.Sentinel(3, 2, lab.Set("down-after-milliseconds", "1500"), lab.Set("failover-timeout", "5000"))
-	l := inproc.Run(t, topology, lab.Strict())
-	s := shop{redis.NewFailoverClient(&redis.FailoverOptions{MasterName: lab.MyMaster, SentinelAddrs: l.AllSentinelAddrs()})}
-	defer s.Close()
-
-	old := l.Master(t)
-	old.Kill()
-	if _, err := l.WaitFailover(t.Context(), lab.MyMaster, old.Addr()); err != nil {
-		t.Fatal(err) // names the rule that blocks a failover, and the sentinel
-	}
-
-	if err := s.order(t.Context(), "7"); err != nil {
-		t.Error(err)
-	}
-}
-
 func openShop(l *lab.Lab) shop {
 	c := redis.NewFailoverClient(&redis.FailoverOptions{ // with the options that your service has in production
 		MasterName: lab.MyMaster, SentinelAddrs: l.AllSentinelAddrs(), Dialer: l.Dialer("client"),
@@ -95,23 +66,6 @@ func TestAFailoverInSimulatedTime(t *testing.T) {
 			t.Error(err)
 		}
 	}, lab.Strict())
-}
-
-func TestOrdersOnACluster(t *testing.T) {
-	topology := lab.Cluster(3, 1, lab.Set("cluster-node-timeout", "1000")) // three masters with a replica each
-	l := inproc.Run(t, topology, lab.Strict())
-	s := shop{redis.NewClusterClient(&redis.ClusterOptions{Addrs: []string{l.MustNode("node-1").Addr(), l.MustNode("node-2").Addr()}})}
-	defer s.Close()
-
-	old := l.MasterOf(t, "order:7")
-	old.Kill()
-	if _, err := l.WaitMasterOf(t.Context(), "order:7", old); err != nil {
-		t.Fatal(err) // says why no replica was elected
-	}
-
-	if err := s.order(t.Context(), "7"); err != nil {
-		t.Error(err)
-	}
 }
 
 func TestWhichOrdersAreLost(t *testing.T) {

@@ -98,7 +98,7 @@ func TestManualShowsEachCommand(t *testing.T) {
 		"lab/REFERENCE.md":    "redislab run ",
 		"lab/WHATIF.md":       "redislab whatif ",
 		"tui/CLASS.md":        "redislab ",
-		"tui/README.md":       "redislab ",
+		"tui/REFERENCE.md":    "redislab ",
 	} {
 		shown := false
 		for _, tr := range readManualPage(t, name).transcripts {

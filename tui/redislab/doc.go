@@ -10,7 +10,7 @@
 //	redislab up one-to-many:2                  runs nodes for redis-cli until ctrl-c
 //	redislab serve --password-file FILE        lets a class log in by SSH
 //
-// tui/README.md and tui/CLASS.md explain the ordinary use. The sections below cover the rarer cases.
+// tui/REFERENCE.md and tui/CLASS.md explain the ordinary use. The sections below cover the rarer cases.
 //
 // # Lessons
 //
