@@ -8,9 +8,19 @@
 //
 // # Life of a command
 //
-// Every command takes the same path. Package transport reads the input and takes the execution lock of package host. Package clients splits
-// the input into commands. For each one, package dispatch looks up the Spec, checks that the command may run, calls the handler (usually in
-// package data) and propagates the changes. A batch's replies are sent in one write, after the append-only file has been written.
+// Every command takes the same path. Suppose that a client sends SET city Paris to a master:
+//
+//  1. transport/event_loop_linux.go takes the execution lock of package host, and reads the bytes. Other operating
+//     systems, TLS connections and the nodes of lab/inproc use transport/goroutine_conn.go.
+//  2. internal/clients/input.go splits the bytes into commands, with the parser in package resp.
+//  3. ProcessCommand in internal/dispatch finds the command's Spec in package command. It refuses the command if, for
+//     example, the client hasn't logged in or another node owns the key.
+//  4. The handler in data/strings_set.go stores the value in the keyspace, and appends +OK to the client's output.
+//     A handler never sees a socket, a file or a replica.
+//  5. internal/propagation passes the change to the append-only file and to the replicas.
+//  6. FlushBatch in internal/dispatch writes the append-only file, if enabled. Only then does the transport send the
+//     batch's replies, in one write.
+//  7. On each replica, internal/replication/stream.go hands the command to that node's own dispatcher.
 //
 // # Sub-packages
 //

@@ -3,6 +3,14 @@
 //
 //	c, _ := course.Find(exercises.Courses(), exercises.BuildPathID)
 //	next, ok := c.Next("cluster/create", learner, nil)
+//
+// tui/app/go_on.go reads a course's fields to open what follows a lesson.
+//
+// # Adding a course
+//
+//  1. Add an entry to the list behind Courses in exercises/path.go. redislab list, redislab run and class plans then
+//     know its ID.
+//  2. Offer it on the start screen with one call of courseEntry in tui/page/welcome/documents_menu.go.
 package course
 
 import (

@@ -4,6 +4,9 @@
 //	for _, s := range walkthrough.Documents()[1].Sections {
 //		fmt.Println(s.Number, s.Title.En, s.Steps)
 //	}
+//
+// outlines.go and routes.go say which steps each section shows. They name sections by number. The routes' lessons are
+// in package documents.
 package walkthrough
 
 import (

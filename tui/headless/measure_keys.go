@@ -13,6 +13,9 @@ import (
 
 // LessonResult.Measures has each value under its label on the screen, under the labels of earlier releases, and under a key for programs
 // that is the same in all languages and releases. The text output shows only the first.
+//
+// So the labels are also JSON keys in run --json. If you reword one, list the old label in this file, or in
+// formerLabelsByLoadKind in exercises/play/client_program.go.
 
 // addMeasures adds measures under their labels.
 func (l *LessonResult) addMeasures(measures []kit.Measure, lang kit.Lang) {

@@ -4,6 +4,19 @@
 //	c := page.NewCommon(theme, kit.En)
 //	c.SetSize(80, 24)
 //	list := curriculum.New(c, chapters, store)
+//
+// The terminal program is a stack of pages, which package app owns. The list of lessons is always the lowest. Above it
+// may lie the start screen, a document's sections and a lesson, which a [Visit] opens. Keys and the mouse reach only
+// the top page. The size, the language and all other messages reach every page.
+//
+// # Adding a page
+//
+//  1. Write a package in this folder, like recap. Embed [Idle], and write HandleKey, View and Traits. Read the size
+//     and the language from [Common].
+//  2. Put the page's keys in keys_pages.go; [Action.Cmd] passes on those for help and language. Put its texts in
+//     package i18n, and list the package in tui/doc.go.
+//  3. Add a constant of type [Open], and a row with your constructor to open in tui/app/open_pages.go.
+//  4. Send that constant from a menu entry, as in welcome/more_menu.go. The page closes itself by sending [LeavePage].
 package page
 
 import (

@@ -5,6 +5,8 @@
 //	tapped.Observe(tap.Observer{Sent: func(c tap.Command) func(resp.Value) {
 //		return func(reply resp.Value) { fmt.Println(c.Name, reply) }
 //	}})
+//
+// Some proxies also parse that traffic: package gateway translates addresses, and package netfault drops replies.
 package tap
 
 import (

@@ -8,6 +8,14 @@
 //
 // A Machine has no clock, goroutine or connection, and changes nothing outside itself. Its phases are private: the page
 // asks questions such as IsPassed, and gets the meaning of Enter and the status line from it.
+//
+// # Adding a phase
+//
+// Name the phase in phases.go, and decide which of the questions there, such as isOpen and IsPassed, it answers with
+// yes. Only judge passes a step. Give Enter a meaning in enter.go, and the status a text in trouble.go.
+//
+// The outputs in outputs.go already write sentences, set timers and run checks. Only a new kind of background work
+// needs code in the page, in tui/page/lesson/step.go.
 package step
 
 import (
