@@ -154,6 +154,9 @@ const blockedGrace = 30 * time.Second
 
 // RecoversWithin calls an operation of the program until it succeeds. The test fails if that takes longer than limit. Call it after the
 // lab's WaitRecovered, and before Settle. If an operation still blocks 30 seconds after the limit, the test ends.
+//
+// To check a subscriber or a worker, pass an operation that sends a new message, and fails unless the message
+// arrives.
 func (h *History) RecoversWithin(limit time.Duration, operation func() error) {
 	h.t.Helper()
 	const name = "the program"

@@ -21,7 +21,8 @@
 //
 // # Files
 //
-// Nodes that didn't answer are listed in missing.txt, or in unreached-missing.txt if the first node didn't answer.
+// The folder has one file for each node that answered. The other nodes are listed in missing.txt, or in
+// unreached-missing.txt if the first node didn't answer.
 //
 // If the wait for the second sample is interrupted, or a node fails during it, the first sample is kept. Each file ends with the
 // line "# end". If that line is missing, explain and whatif report the file as cut off, and don't pass.

@@ -16,6 +16,7 @@
 //   - After @NODE, answer is a string, number, list or null.
 //   - find and wait-failover add node, which has id, addr, host and port.
 //   - check adds checks, which has the count acked, the lists lost, failures and slips, and verdict.
+//     The slips are your faults since the last reset that met nothing.
 //   - GET of the URL returns url, topology, backend, speed, nodes, sentinels, client and env. If the lab has them, it adds
 //     endpoint, master_name, password and ca_file. redislab up --fixture and the commands client and announce return the same.
 //   - GET of /view returns the present nodes, links and faults.

@@ -55,6 +55,9 @@ func Without(faults ...Fault) Option {
 func Schedules(n int) Option { return func(s *Settings) { s.Schedules = n } }
 
 // Seed makes a search try the same schedules each time. By default each search has a new seed. REDISLAB_SEED takes precedence.
+//
+// In simulated time, the same seed also gives the same math/rand numbers. A few runs still differ, because the seed
+// doesn't control goroutine scheduling, map order or math/rand/v2.
 func Seed(seed uint64) Option { return func(s *Settings) { s.Seed = seed } }
 
 // Workers sets how many processes play schedules. The default is one for each core, up to 16. The number doesn't change which schedules are tried.
@@ -63,6 +66,9 @@ func Workers(n int) Option { return func(s *Settings) { s.Workers = n } }
 // InRealTime runs the program in real time, for programs that simulated time can't run: they hold a mutex while they wait, use real
 // sockets, or can't be given the lab's dialer. The nodes' clock runs speed times as fast, so the program must divide its own timeouts by
 // speed, and sleep with the lab's Clock. InRealTime also sets [Workers] to eight for each core, up to 64, since runs mostly wait.
+//
+// In a test, sleep with l.Clock().Sleep, and divide timeouts by l.Speed(). Use InRealTime(1) if your library
+// compares its own clock with TTLs.
 func InRealTime(speed float64) Option {
 	return func(s *Settings) { s.Speed, s.Workers = cmp.Or(speed, -1), min(8*runtime.GOMAXPROCS(0), 64) }
 }

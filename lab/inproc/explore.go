@@ -195,6 +195,7 @@ func workerCommand(test, ports string) *exec.Cmd {
 //
 // Nothing can end a run that stops simulated time, so Replay first tries the scenario in a worker, which runs the test up to this call. If
 // it stalls there, or with [explore.InProcessTime], body runs in a worker in process time, and not in this process.
+// Otherwise the test's setup and body run twice: in the worker, and then here.
 func Replay(t *testing.T, file string, body func(t *testing.T, l *lab.Lab), opts ...explore.Option) {
 	t.Helper()
 	text, err := textfile.ReadBytes(file, textfile.MaxLogSize)

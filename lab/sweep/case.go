@@ -104,6 +104,8 @@ func (c *Case) fault() Fault {
 }
 
 // ClientDied reports whether the fault has killed the client. A real client would have done nothing from then on.
+//
+// A killed client can't reach Redis, but its code runs on, because Go can't stop a goroutine.
 func (c *Case) ClientDied() bool {
 	c.checks.noteQuestion()
 	return c.client.hasDied()
@@ -112,6 +114,10 @@ func (c *Case) ClientDied() bool {
 // Run runs the operation under the case's fault, and returns its error. Before Run returns, the lab has recovered and
 // the rival has ended. That takes time, in which keys may expire. The context ends if the client dies, and at the
 // fault [CancelContext].
+//
+// To sweep a worker, start it before Run, with [Case.Dialer]. In the operation, push a job and give the worker time
+// to run it. If the worker already waits in BRPOP, the fault happens when the reply comes. A subscriber needs
+// [WithLostMessages].
 func (c *Case) Run(operation func(ctx context.Context) error) error {
 	c.t.Helper()
 	if c.hasRun {

@@ -10,6 +10,23 @@ import (
 )
 
 // Fault is what goes wrong at one command.
+//
+// A fault that lasts for the [Outage] ends early if the operation returns. Except in [LoseWrites], a master's data
+// is replicated and saved before the master goes down. These rules apply to single faults:
+//
+//   - [KillMaster] and [FreezeMaster] last for the Outage only if the topology has no automatic failover. A frozen
+//     master then wakes up, and runs the waiting commands.
+//   - [ForgetScripts] strikes before EVALSHA or EXEC.
+//   - [ExpireKeys] stalls the client until all keys with at most five minutes to live have expired. To expire other
+//     keys too, shorten their TTLs in your set-up.
+//   - [LoseWrites] stops replication, and the master loses power within half a second.
+//
+// In a pipeline, the sweep tries faults at each command. If a request or reply is lost, so are the pipeline's later
+// commands. A transaction gets faults at MULTI and EXEC, and a script counts as one command. The sweep skips your
+// set-up and checks, requests to sentinels, and commands such as HELLO, PING and CLUSTER.
+//
+// A new lab has no scripts. If EVALSHA gets NOSCRIPT, the sweep also tries the operation with its scripts loaded, in
+// cases whose names begin with "scripts-loaded".
 type Fault string
 
 // The faults. One whose name ends in After strikes when the node has run the command, before the client has the reply.

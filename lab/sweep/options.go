@@ -42,11 +42,40 @@ func Without(faults ...Fault) Option {
 // WithLostWrites adds the fault [LoseWrites]. Without it, Redis loses no acknowledged write.
 func WithLostWrites() Option { return func(s *settings) { s.losesWrites = true } }
 
-// WithLostMessages adds the fault [LoseMessage], at each message that the swept client gets during the operation: on
-// channels, patterns and shard channels, but not from sentinels. A sweep without any such message is not judged.
+// WithLostMessages adds the fault [LoseMessage], at each message that the swept client gets during the operation.
+// That covers channels, patterns, shard channels and keyspace notifications, but not subscriptions to sentinels.
+// Messages that are already under way are lost with the connection.
 //
-// After that fault, [Case.Run] waits until the client has subscribed again, at most for the [Outage], and then gives it
-// a second to catch up.
+// Give the subscriber [Case.Dialer], and start it before [Case.Run]. In the operation, publish with another client:
+//
+//	func TestPriceStaysFresh(t *testing.T) {
+//		inproc.Sweep(t, lab.Single(), func(t *testing.T, l *lab.Lab, c *sweep.Case) {
+//			n := l.Master(t)
+//			rdb := redis.NewClient(&redis.Options{Addr: n.Addr(), Dialer: c.Dialer()})
+//			l.Adopt(rdb)
+//			prices := watchPrices(rdb) // your service
+//			defer prices.Close()
+//
+//			c.Run(func(ctx context.Context) error {
+//				n.Do(ctx, "SET", "price", 4)
+//				return n.Do(ctx, "PUBLISH", "prices", "changed").Err()
+//			})
+//
+//			if got := prices.Current(); got != "4" {
+//				t.Errorf("the service has the price %q, want 4", got)
+//			}
+//		}, sweep.Only(sweep.LoseMessage), sweep.Lab(lab.Strict()))
+//	}
+//
+// These rules apply:
+//
+//   - After the fault, [Case.Run] waits until the client has subscribed again, at most for the [Outage], and then
+//     gives it a second to catch up. If your service catches up later, as by polling, sleep before your checks.
+//   - Only messages that the client reads during the operation count, so keep a goroutine receiving. If a key's
+//     expiry sends the message, wait for that inside the operation. A sweep without any message is not judged.
+//   - To check that the service still listens, publish again after Case.Run, and sleep for a moment.
+//   - Keyspace notifications are off by default. Use lab.Single().With(lab.Set("notify-keyspace-events", "KEA")).
+//   - If the library takes no dialer, use [InRealTime] and [Case.Addresses].
 func WithLostMessages() Option { return func(s *settings) { s.losesMessages = true } }
 
 // WithExpiryAndCancel adds the faults [ExpireKeys] and [CancelContext]. New tests should use it.
@@ -62,8 +91,21 @@ func WithBackgroundWork() Option { return func(s *settings) { s.hasBackgroundWor
 //	sweep.InRealTime(proc.Redis)
 //	sweep.InRealTime(docker.Opener(t.Context(), docker.Image("redis:8")))
 //
-// Any code can run there, and [Case.Addresses] and [Case.Env] work. Outages are shorter than in simulated time, except
-// in a case whose whole name go test -run gives.
+// Any code can run there. Connect the operation's client with [Case.Addresses], or a child process with [Case.Env].
+// Give the rival and your checks [Case.OtherAddresses] or [Case.OtherEnv]. Return from the operation only when the
+// service has finished its work.
+//
+// One case can take half a minute, so raise go test -timeout, or call t.Parallel before each sweep.
+//
+// To save time, outages last 6 s, and a master counts as down after 3 s unless the topology sets another timeout. By
+// default, a case doesn't count if it would wait over 12 s for a key's expiry, or for a read timeout on
+// [Case.Dialer].
+//
+// When go test -run gives one case's whole name, that case gets the same 30 s outage and time limits as in simulated
+// time. If the case survives that outage, the sweep also tries a 6 s one.
+//
+// The lab can stall only a client that uses Case.Dialer, and can't cancel a child process's context. Cases that the
+// lab can't play don't count.
 func InRealTime[B lab.Backend](open func() (B, error)) Option {
 	return func(s *settings) { s.open = func() (lab.Backend, error) { return open() } }
 }

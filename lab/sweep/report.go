@@ -64,6 +64,23 @@ type outcome struct {
 }
 
 // Report says what a sweep has covered. Its lists have the names of the cases' sub-tests.
+//
+// The name "node-1,DECRBY,1,lose-reply" has the node, the command, which occurrence of that command, and the fault.
+// A name can also include the key, and begins with "any-node" if the key's slot varies between runs.
+//
+// A sweep is not judged, which fails the test, for reasons such as these:
+//
+//   - No case counts, or most cases never reach their command.
+//   - Redis refuses the client's login, or doesn't recover from a fault.
+//   - Without faults, the operation sends no command, or more than 100 ([MaxCommands]).
+//   - Without faults, the operation fails with an unknown command, wrong arguments or a bug in its Lua.
+//   - Redis refuses the rival's writes in every case that has any.
+//   - In a strict test, the rival never sends a command, or Redis refuses all of the operation's writes without
+//     faults.
+//   - go test -run names a case that no sweep of the test has, or a simulated test calls t.Parallel.
+//   - The operation or the rival hasn't returned after ten minutes, or two in real time ([TimeLimit]).
+//
+// In simulated time, a leaked goroutine fails the test, and a stopped clock ends the whole test program.
 type Report struct {
 	Cases      map[Fault]int // how often each fault has struck and was checked
 	Failed     []string

@@ -18,7 +18,24 @@ import (
 // command if the fault is a rival's, and otherwise after the operation and the repairs. It may block, as on a lock that
 // the operation holds: the operation then goes on after a second.
 //
+// Connect the rival as your service does, so that it follows failovers:
+//
+//	other := redis.NewFailoverClient(&redis.FailoverOptions{ // on lab.Single(), use redis.NewClient
+//		MasterName: lab.MyMaster, SentinelAddrs: l.AllSentinelAddrs(), Dialer: l.Dialer("client-rival"),
+//	})
+//	l.Adopt(other)
+//	var rivalErr error
+//	c.Rival(func(ctx context.Context) { rivalErr = redeem(ctx, other, 80) })
+//
+// Added cases run the rival before each command, after its reply, after a lost reply, and after a stall as in
+// [ExpireKeys]. If the rival sleeps or blocks even without faults, [RivalOverlaps] also lets the operation go on at
+// once.
+//
 // A case doesn't count if Redis refuses all of the rival's writes, or all commands of a rival that sends no write.
+// READONLY and NOAUTH are such refusals.
+//
+// If a lock's holder stalls until the lock expires, the rival can take the lock. So check a fencing token, or expect
+// a single holder only until the lock expires.
 func (c *Case) Rival(f func(ctx context.Context)) {
 	c.t.Helper()
 	if c.hasRun || c.rival != nil {

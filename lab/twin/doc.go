@@ -39,6 +39,7 @@
 //   - Package evidence observes the twin. Any difference from the original in roles, links, counts, error states or findings
 //     gives "can't tell", and the failures in that shard get no outcome. A finding that the twin lacks counts for
 //     all shards.
+//     If the twin contradicts the nodes' replies, the report also proposes no change.
 //   - A replica with other users or lower limits than its master also gives "can't tell", since only the real application would
 //     notice the difference. So does a server whose file disagrees with its running settings.
 //   - redislab up, play and explore start every node, without broken links, full disks or an impossible quorum, and warn about
