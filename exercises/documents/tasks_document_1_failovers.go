@@ -197,7 +197,9 @@ func expectOldMasterDown(master kit.Role, key string) kit.Check {
 		if n := r.Lab.MustNode(master.In(r)); n.State() == lab.StateUp || n.State() == lab.StatePaused {
 			return "", r.Errorf("it hasn't ended", "它还没有结束")
 		}
-		return expect.Down(master.String()).Probe(ctx, r)
+		seen, err := expect.Down(master.String()).Probe(ctx, r)
+		r.Cite(ctx, "", r.Say("the master when the task began", "任务开始时的主节点"))
+		return seen, err
 	})
 }
 

@@ -164,6 +164,8 @@ func expectShardHasReplica(key string) kit.Check {
 			if len(replicas) == 0 {
 				return "", r.Errorf("its master has no replica", "它的主节点没有从节点")
 			}
-			return expect.Follows(replicas[0], master).Probe(ctx, r)
+			seen, err := expect.Follows(replicas[0], master).Probe(ctx, r)
+			r.CiteFrom(ctx, replicas[0], "role:slave", r.Say("%s has the slot of %s", "%[2]s 的槽在 %[1]s 上", master, key))
+			return seen, err
 		})
 }

@@ -17,7 +17,8 @@ import (
 func TestManualTakesExerciseFromRedToGreen(t *testing.T) {
 	testset.NeedPeers(t)
 	guide := readManualPage(t, "exercises/README.md").text
-	sessions := strings.NewReplacer("```console", "```", "<!-- console:", "<!--", "```shell-session", "```console")
+	sessions := strings.NewReplacer("```console", "```", "<!-- console:", "<!--",
+		"<!-- session:", "<!-- console:", "```shell-session", "```console")
 	page, err := parseManualPage(sessions.Replace(guide))
 	if err != nil || len(page.transcripts) != 2 {
 		t.Fatalf("%d transcripts (%v), want a red one and a green one", len(page.transcripts), err)
