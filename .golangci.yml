@@ -13,10 +13,10 @@ linters:
   exclusions:
     rules:
       # These tests are written to be copied. The lab itself fails a test that ignores the error of a fault.
-      - path: ^(exercises/practice/shop|lab/examples)/.*_test\.go$
+      - path: ^((exercises/practice/shop|lab/examples)/.*|lab/inproc/manual)_test\.go$
         linters: [errcheck]
       # These tests discard errors on purpose, to see what the lab does about that.
-      - path: ^lab/inproc/strict_test\.go$
+      - path: ^(lab/inproc/strict|docker/same_verdicts)_test\.go$
         linters: [errcheck]
 issues:
   max-issues-per-linter: 0

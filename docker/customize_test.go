@@ -47,7 +47,7 @@ func TestCustomizersTakeEffect(t *testing.T) {
 	for path, want := range map[string]string{"/etc/note": "copied", "/shop/note": "mounted"} {
 		file := must(c.CopyFileFromContainer(t.Context(), path))(t)
 		got := must(io.ReadAll(file))(t)
-		file.Close()
+		_ = file.Close()
 		if string(got) != want {
 			t.Errorf("%s has %q, want %q", path, got, want)
 		}

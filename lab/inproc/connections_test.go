@@ -35,7 +35,7 @@ func TestOnlyClientsConnectionsCount(t *testing.T) {
 			testkit.Must(t, c.Close())
 		}
 		sub := n.Client().Subscribe(t.Context(), "news")
-		defer sub.Close()
+		defer func() { _ = sub.Close() }()
 		wantConnections(t, n, "1 of 3")
 
 		testkit.Must(t, n.Kill())

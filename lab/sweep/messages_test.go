@@ -36,7 +36,7 @@ func (s subscriber) followsPrices(t *testing.T, l *lab.Lab, c *sweep.Case) {
 	}
 	var price atomic.Value
 	sub := s.subscribe(rdb, t.Context(), s.channel)
-	defer sub.Close()
+	defer func() { _ = sub.Close() }()
 	_, err := sub.Receive(t.Context())
 	testkit.Must(t, err)
 	go func() {
@@ -103,7 +103,7 @@ func TestMessagesAreLostOnlyOnRequest(t *testing.T) {
 	body := func(t *testing.T, l *lab.Lab, c *sweep.Case) {
 		rdb := connect(l, c.Dialer())
 		sub := rdb.Subscribe(t.Context(), "prices")
-		defer sub.Close()
+		defer func() { _ = sub.Close() }()
 		_, _ = sub.Receive(t.Context())
 		_ = c.Run(func(ctx context.Context) error {
 			if rdb.Publish(ctx, "prices", 3).Val() == 1 {
