@@ -30,8 +30,9 @@ func (l *Log) foldingFor(f Frame) folding {
 	return f.folding
 }
 
-// lastProofFor returns the last check that keeps the rows of its proof, if leaving out the later ones saves the reader
-// a page turn. Otherwise it returns 0. A step's first check always keeps its proof.
+// lastProofFor returns the last entry that keeps the rows of its proof, if leaving out the later proofs keeps the
+// page's start in view, or saves the reader a page turn. Otherwise it returns 0. A step's first check gives up its
+// proof only for the page's start.
 func (l *Log) lastProofFor(f Frame) ID {
 	r := l.reader
 	if f.folding < foldsReplies || l.lastCheck < r.presented || l.lastCheck >= r.presentedEnd {
@@ -41,10 +42,16 @@ func (l *Log) lastProofFor(f Frame) ID {
 	if _, isCommand := l.Entry(from).(Command); isCommand && !l.hasReplyInLine(from, f) {
 		from++ // the reader has just sent that line
 	}
-	for f.proofsUpTo = l.lastCheck; f.proofsUpTo >= from; f.proofsUpTo-- {
-		if _, isCheck := l.Entry(f.proofsUpTo).(Check); !isCheck {
-			break
+	firstCheck := l.lastCheck
+	for firstCheck > from && l.isCheck(firstCheck-1) {
+		firstCheck--
+	}
+	for f.proofsUpTo = l.lastCheck; f.proofsUpTo > 0 && f.proofsUpTo >= firstCheck-1; f.proofsUpTo-- {
+		if l.wholePage(f) != nil {
+			return f.proofsUpTo
 		}
+	}
+	for f.proofsUpTo = l.lastCheck; f.proofsUpTo >= firstCheck; f.proofsUpTo-- {
 		rows := l.rowsFrom(place{entry: from}, 2*f.Height+1, f)
 		rows = slices.DeleteFunc(rows, func(x row) bool { return x.entry >= r.presentedEnd })
 		if fitTightly(rows, f.Height) {
@@ -52,6 +59,11 @@ func (l *Log) lastProofFor(f Frame) ID {
 		}
 	}
 	return 0
+}
+
+func (l *Log) isCheck(id ID) bool {
+	_, ok := l.Entry(id).(Check)
+	return ok
 }
 
 func (l *Log) hasChecksOnPage() bool { return l.lastCheck != 0 && l.lastCheck >= l.reader.page }

@@ -32,7 +32,7 @@ func TestAShortPageFoldsNoMoreThanItMust(t *testing.T) {
 	}
 }
 
-func TestAProofIsLeftOutOnlyToSaveAPageTurn(t *testing.T) {
+func TestALaterProofIsLeftOutToSaveAPageTurn(t *testing.T) {
 	const first, second = "✓ the first check holds|  the lab's events → 2 votes", "✓ the second check holds"
 	const secondProof = "|  the lab's events → 3 votes"
 	for height, want := range map[int]string{4: first + "|" + second + secondProof, 3: first + "|" + second, 2: first} {
@@ -40,6 +40,13 @@ func TestAProofIsLeftOutOnlyToSaveAPageTurn(t *testing.T) {
 		l.Present(l.Add(checkOf("the first check holds", "2 votes"), checkOf("the second check holds", "3 votes")))
 		wantWindow(t, l.Window(frame(height)), want, height == 2)
 	}
+}
+
+func TestAProofIsLeftOutToKeepThePagesStart(t *testing.T) {
+	l := logOf("a")
+	l.Present(l.Add(checkOf("the first check holds", "2 votes")))
+	wantWindow(t, l.Window(frame(3)), "a|✓ the first check holds|  the lab's events → 2 votes", false)
+	wantWindow(t, l.Window(frame(2)), "a|✓ the first check holds", false)
 }
 
 func TestAShortPageLeavesOutIDsAndLogTimes(t *testing.T) {

@@ -221,7 +221,7 @@ var (
 	labOnlyPattern = regexp.MustCompile(`>>|^(write|wait|cut|partition|heal)\b`)
 	// tracelessPattern matches reads that no node counts, or that the lab sends too. The page watches no counter for a
 	// redis-cli with a password either.
-	tracelessPattern = regexp.MustCompile(`^cat |^@sentinel| (info|ping|sentinel [a-z-]+)( |$)| \| grep | -a `)
+	tracelessPattern = regexp.MustCompile(`^cat |^@sentinel| (info|ping|role|sentinel [a-z-]+)( |$)| \| grep | -a `)
 )
 
 // sendElsewhere sends a line past the page, and waits until the page has noticed.
