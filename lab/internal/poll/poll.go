@@ -181,7 +181,8 @@ func (p *Poller) pollNode(n Node, status *nodePollState) {
 
 // refusalIn returns the refusal that has caused an error, or "".
 func refusalIn(err error) view.Refusal {
-	if refused, ok := errors.AsType[adminconn.RefusedError](err); ok {
+	var refused adminconn.RefusedError
+	if errors.As(err, &refused) {
 		return view.RefusalOf(refused.Error())
 	}
 	return ""
