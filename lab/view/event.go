@@ -73,6 +73,9 @@ const (
 	// first and last.
 	EventMoveStopped = "lab.move-stopped"
 
+	// EventKeptData says what a start has done with a node's data in a kept folder, if a user wouldn't expect it.
+	EventKeptData = "lab.kept-data"
+
 	// Events of the clients of Lab.NewObserver.
 	EventOutage  = "client.outage" // a write failed because there was no master; fields error, shard, waited (how long it had had no answer)
 	EventWriting = "client.writes" // a write worked again; fields after (how long writes had failed) and shard
