@@ -2,12 +2,17 @@
 // `redislab programs` writes under Redis's names.
 package product
 
-import "runtime/debug"
+import (
+	"reflect"
+	"runtime/debug"
+	"strings"
+)
 
 // Stamp is the release and its commit, as in "v0.3.0+bef50713". The linker sets it: see the Makefile.
 var Stamp string
 
-const modulePath = "redislab"
+// modulePath is not a constant, since an export may have another path than the repository.
+var modulePath = strings.TrimSuffix(reflect.TypeFor[Mark]().PkgPath(), "/node/product")
 
 // Version returns the Stamp. In a program that only go built, it returns what Go knows: a release, or a time and a commit; "devel" if Go knows
 // nothing.

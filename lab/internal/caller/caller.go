@@ -47,7 +47,7 @@ func Find() Call {
 	return c
 }
 
-const labPrefix = "redislab/lab."
+var labPrefix = InModule("lab.")
 
 // frames yields the stack from the inside out.
 func (c Call) frames(yield func(runtime.Frame) bool) {

@@ -64,7 +64,7 @@ func (s sourceLine) returnsAfterDefer(body *ast.BlockStmt) bool {
 
 // isUsers reports whether a frame is in a test, or outside of Redis Lab.
 func isUsers(frame runtime.Frame) bool {
-	return !strings.HasPrefix(frame.Function, "redislab/") || strings.HasSuffix(frame.File, "_test.go")
+	return !IsOurs(frame.Function) || strings.HasSuffix(frame.File, "_test.go")
 }
 
 // IsFromUser reports whether the caller is a test, or outside of Redis Lab.
