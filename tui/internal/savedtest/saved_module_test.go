@@ -46,10 +46,11 @@ func (m *savedModule) write(file, text string) {
 	}
 }
 
-// add adds a test that must pass, and versions of it that must fail.
+// add adds a test that must pass with the client that it suggests, and versions of it that must fail.
 func (m *savedModule) add(name, source string, mutants []string) {
 	m.tests++
-	addTest(m.t, m.dir, "Whole"+name, source)
+	withClient := strings.NewReplacer("// client := ", "client := ", "// l.Adopt(client)", "l.Adopt(client)")
+	addTest(m.t, m.dir, "Whole"+name, withClient.Replace(source))
 	for i, mutant := range mutants {
 		m.mutants = append(m.mutants, fmt.Sprint("Without", name, "Fault", i))
 		addTest(m.t, m.dir, m.mutants[len(m.mutants)-1], strings.Replace(mutant, "20 * time.Minute", "time.Minute", 1))

@@ -164,30 +164,6 @@ func (w *writer) writeTopology() {
 	}
 }
 
-// maxSeeds is how many nodes of a cluster a service is told. As in its configuration, they stay in the list when they are down.
-const maxSeeds = 3
-
-func (w *writer) writeOwnPlace() {
-	client := fmt.Sprintf("rdb(%q)", w.topology.Nodes[0].ID)
-	if groups := w.topology.Groups(); w.topology.Nodes[0].Cluster {
-		seeds := make([]string, min(len(w.topology.Nodes), maxSeeds))
-		for i := range seeds {
-			seeds[i] = fmt.Sprintf("l.MustNode(%q).Addr()", w.topology.Nodes[i].ID)
-		}
-		client = fmt.Sprintf("l.ClusterClient(func(o *redis.ClusterOptions) { o.Addrs = []string{%s} })", strings.Join(seeds, ", "))
-	} else if len(groups) > 0 && groups[0].Name != "" {
-		client = fmt.Sprintf("l.FailoverClient(%q, func(o *redis.FailoverOptions) { o.SentinelAddrs = l.AllSentinelAddrs() })", groups[0].Name)
-	}
-	w.code("")
-	w.comment("YOUR CODE HERE, or between the steps above. Give your service this go-redis client:",
-		"YOUR CODE HERE：在这里或上面各步之间写你的代码。把这个 go-redis 客户端交给你的服务：")
-	w.code("// %s", client)
-	w.comment("A client of your own needs the option Dialer: l.Dialer(lab.ClientEnd).", "自己创建的客户端需要设置 Dialer: l.Dialer(lab.ClientEnd)。")
-	if used := namesIn(w.body.String()); !used["ctx"] || !used["rdb"] {
-		w.code("_, _ = ctx, rdb")
-	}
-}
-
 func (w *writer) writeHelpers() {
 	used := namesIn(w.body.String())
 	for _, h := range []struct{ name, en, zh, code string }{
