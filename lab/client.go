@@ -156,8 +156,8 @@ func (l *Lab) MasterAddr(ctx context.Context, name string) (string, error) {
 
 // ClusterOptions returns options for a go-redis ClusterClient with the given name on the lab's network. The client is told the nodes that
 // are up. It follows redirections and retries like any go-redis client: three times. It reloads the slot map every second: with
-// go-redis's own minute, it might keep using a dead master for that long. To start as a service would, set Addrs to the
-// [Node.Addr] of fixed nodes, whether they are up or not.
+// go-redis's own minute, a client that has a Dialer might keep using a dead master for that long. To start as a service
+// would, set Addrs to the [Node.Addr] of fixed nodes, whether they are up or not.
 func (l *Lab) ClusterOptions(end string) *redis.ClusterOptions {
 	o := goredis.WithMinimalOptions(&redis.ClusterOptions{ContextTimeoutEnabled: true, PoolSize: l.poolSize()})
 	service, dial := l.clusterService(end)

@@ -48,7 +48,7 @@ func TestReplicaWinsTheElection(t *testing.T) {
 		}
 		t.Logf("%s has replaced %s", master.ID(), old.ID())
 
-		// A new client has the new slot map. The first one would keep dialling the dead master for a while.
+		// A new client has the new slot map. The first one has a Dialer, so it would keep dialling the dead master.
 		if got, err := clusterClient(l).Get(ctx, "greeting").Result(); got != "hello" {
 			t.Errorf("after the election, GET = %q, %v; want hello", got, err)
 		}
