@@ -2,37 +2,74 @@ package lab
 
 import (
 	"context"
+	"errors"
 	"os"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
 
-	"redislab/lab/internal/lastcopy"
+	"redislab/lab/internal/adminconn"
+	"redislab/lab/internal/holdings"
 	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 	"redislab/lab/view"
+	"redislab/node/rdb"
 )
 
 // checkHoldsNoLastCopy returns an error unless all that a data node has is known to be on a healthy master too.
 func (l *Lab) checkHoldsNoLastCopy(ctx context.Context, v View, n *Node) error {
-	seen, masters := v.Node(n.ID()), l.healthyMasters(v, n)
+	seen := v.Node(n.ID())
+	masters := lists.Map(l.healthyMasters(v, n), func(m NodeView) holdings.Copy {
+		held := holdings.InMemory(m)
+		held.Contents = liveContents(ctx, l.Node(m.ID))
+		return held
+	})
 	switch {
 	case n.spec.Cluster && len(view.ClusterNodes(v)) == 0:
 		return say.Errorf("no node answers, so it may still have slots", "没有节点响应，它可能仍然有槽")
 	case seen.Ended():
-		return lastcopy.OnDisk(os.DirFS(n.Dir()), masters)
+		found, err := holdings.Files(os.DirFS(n.Dir()))
+		return errors.Join(err, checkFilesAreHeld(found, n, masters))
 	case !seen.Answers():
 		return say.Errorf("it does not answer, so it may have the last copy of some keys",
 			"它没有响应，可能持有某些键的最后一份副本")
 	}
-	if seen.Role == Replica && seen.Keys > 0 && !n.spec.Cluster {
-		replies, err := n.probeWithRetry(ctx, []string{"INFO", "replication"})
-		if err != nil {
-			return err
-		}
-		if view.ParseInfo(replies[0].Text)["slave_read_only"] == "0" {
-			return say.Errorf("it accepts writes of its own, and would have their last copy",
-				"它自己也接受写入，这些写入没有其他副本")
+	replies, err := n.probeWithRetry(ctx, []string{"INFO", "replication"}, []string{"INFO", "persistence"})
+	if err != nil {
+		return err
+	}
+	info := view.ParseInfo(replies[0].Text + "\n" + replies[1].Text)
+	if err := checkMemoryIsHeld(seen, acceptsOwnWrites(n, info) || wasWritable(n), masters); err != nil {
+		return err
+	}
+	found, err := runningWith(ctx, n, info).ForeignFiles(os.DirFS(n.Dir()))
+	return errors.Join(err, checkFilesAreHeld(found, n, masters))
+}
+
+func checkMemoryIsHeld(seen NodeView, isWritable bool, masters []holdings.Copy) error {
+	memory := holdings.InMemory(seen)
+	memory.IsWritable = isWritable
+	switch {
+	case memory.IsEmpty(), seen.Role == Replica && holdings.AnyHas(masters, memory):
+		return nil
+	case isWritable:
+		return say.Errorf("it may have taken writes of its own, and would have their last copy: "+
+			"stop it, so that the lab can compare its snapshot with the master",
+			"它可能自己接受过写入，这些写入没有其他副本：请先 stop 它，以便比较它的快照和主节点的数据")
+	}
+	return say.Errorf("it may have the last copy of its keys, since no healthy master is known to have them",
+		"它可能持有这些键的最后一份副本：无法确认有健康的主节点也持有它们")
+}
+
+func checkFilesAreHeld(found []holdings.DataFile, n *Node, masters []holdings.Copy) error {
+	for _, f := range found {
+		f.IsWritable = wasWritable(n)
+		if !holdings.AnyHas(masters, f.Copy) {
+			return say.Errorf("its file %s may have the last copy of some keys", "它的文件 %s 可能是某些键的最后一份副本", f.Name)
 		}
 	}
-	return lastcopy.InMemory(seen, masters)
+	return nil
 }
 
 // healthyMasters returns the masters of n's cluster or group that serve, and that no failover is about to replace.
@@ -45,4 +82,84 @@ func (l *Lab) healthyMasters(v View, n *Node) []NodeView {
 	return lists.Filter(lists.Map(ids, v.Node), func(m NodeView) bool {
 		return m.ID != n.ID() && m.Answers() && m.Role == Master && !isEndangered(v, m.ID)
 	})
+}
+
+// acceptsOwnWrites reports whether INFO shows a writable replica. A cluster redirects writes whatever the setting says.
+func acceptsOwnWrites(n *Node, info map[string]string) bool {
+	return !n.spec.Cluster && info["slave_read_only"] == "0"
+}
+
+// wasWritable reports whether the node's file, or a line that was typed at it, has let it take writes as a replica.
+func wasWritable(n *Node) bool {
+	if n.spec.Cluster {
+		return false
+	}
+	texts := []string{n.readConfig()}
+	for _, typed := range n.lab.Scenario().Lines {
+		if typed.Node == "" || typed.Node == n.ID() {
+			texts = append(texts, typed.Line)
+		}
+	}
+	return slices.ContainsFunc(texts, writableSetting.MatchString)
+}
+
+var writableSetting = regexp.MustCompile(`(?im)^[^#\n]*\b(replica|slave)-read-only["']?\s+["']?no\b`)
+
+// runningWith returns which files a node uses. Where CONFIG is renamed, the names are those of its configuration file.
+func runningWith(ctx context.Context, n *Node, info map[string]string) holdings.Running {
+	settings := n.startSettings(nil)
+	hasStartedWithAOF := strings.EqualFold(settings["appendonly"], "yes")
+	replies, err := n.probeWithRetry(ctx, []string{"CONFIG", "GET", "dbfilename"})
+	if err == nil && len(replies[0].Strings()) == 2 {
+		settings["dbfilename"] = replies[0].Strings()[1]
+	}
+	r := holdings.Running{
+		Layout:        holdings.LayoutOf(settings.Value),
+		HasSaved:      view.Number(info, "rdb_saves", 0) > 0,
+		HasWrittenAOF: hasStartedWithAOF || view.Number(info, "aof_rewrites", 0) > 0,
+	}
+	r.UsesAOF = info["aof_enabled"] == "1"
+	return r
+}
+
+// liveContents reads keys from a running node.
+func liveContents(ctx context.Context, n *Node) holdings.Contents {
+	const keysPerBatch = 500
+	return func(wanted []holdings.Key) (holdings.Digests, error) {
+		if n == nil || wanted == nil {
+			return nil, errors.ErrUnsupported
+		}
+		conn := n.readerConn()
+		defer conn.Close()
+		digests := holdings.Digests{}
+		for batch := range slices.Chunk(wanted, keysPerBatch) {
+			if err := addDigests(ctx, conn, batch, digests); err != nil {
+				return nil, err
+			}
+		}
+		return digests, nil
+	}
+}
+
+// addDigests leaves out the keys that it can't read.
+func addDigests(ctx context.Context, conn *adminconn.Conn, keys []holdings.Key, digests holdings.Digests) error {
+	var commands [][]string
+	for _, key := range keys {
+		commands = append(commands,
+			[]string{"SELECT", strconv.Itoa(key.DB)}, []string{"DUMP", key.Name}, []string{"PEXPIRETIME", key.Name})
+	}
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
+	defer cancel()
+	replies, err := conn.Do(ctx, commands...)
+	if err != nil {
+		return err
+	}
+	for i, key := range keys {
+		selected, dump, expiry := replies[3*i], replies[3*i+1], replies[3*i+2]
+		value, err := rdb.DecodeDump([]byte(dump.Text))
+		if err == nil && selected.Err() == nil {
+			digests.Add(key, value, expiry.Int)
+		}
+	}
+	return nil
 }

@@ -1,11 +1,13 @@
 package evidence
 
 import (
+	"io/fs"
 	"slices"
 	"strings"
 
 	"redislab/lab/evidence/internal/address"
 	"redislab/lab/evidence/internal/report"
+	"redislab/lab/internal/holdings"
 	"redislab/lab/internal/kinds"
 	"redislab/lab/internal/runbook"
 	"redislab/lab/view"
@@ -13,7 +15,10 @@ import (
 
 // LabAdviser gives the next step for findings about a running lab. It chooses from the same procedures as a report,
 // but it also knows the faults in force, and what each node had when it last answered. The zero value is ready to use.
-type LabAdviser struct{ lab runbook.Lab }
+type LabAdviser struct {
+	lab     runbook.Lab
+	readers map[string]*holdings.CachedReader // of the nodes that have ended
+}
 
 // LabNode is what a lab knows of a node beyond its view.
 type LabNode struct {
@@ -21,6 +26,7 @@ type LabNode struct {
 	File       *ConfigFile       // that it would start with; nil if unknown
 	Files      []string          // the names in its data folder; nil if unknown
 	HasBadDisk bool              // the lab has made it full or slow
+	Folder     fs.FS             // its data folder; nil if that can't be read
 }
 
 // Remedy is the next step in a lab.
@@ -80,7 +86,23 @@ func (a *LabAdviser) SeeNode(n view.NodeView, known LabNode, r *Report) {
 	if r != nil && known.Settings != nil && r.state.ByKey[n.Addr] != nil {
 		h.Replied = report.ForRunbook(r.state.ByKey[n.Addr])
 	}
+	h.Loads = a.readFiles(n, known)
 	a.lab.SeeHost(n.ID, h)
+}
+
+// readFiles returns what a node that has ended would load, or nil.
+func (a *LabAdviser) readFiles(n view.NodeView, known LabNode) *holdings.Copy {
+	if !n.Ended() || known.Folder == nil || known.File == nil {
+		delete(a.readers, n.ID)
+		return nil
+	}
+	if a.readers == nil {
+		a.readers = map[string]*holdings.CachedReader{}
+	}
+	if a.readers[n.ID] == nil {
+		a.readers[n.ID] = new(holdings.CachedReader)
+	}
+	return a.readers[n.ID].Read(known.Folder, holdings.LayoutOf(known.File.Value))
 }
 
 // Advise returns a repair that is shown to lose no data, or else one with its cost, or else a command to look with.

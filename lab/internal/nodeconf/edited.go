@@ -51,6 +51,9 @@ func Speaks(text string) (v version.Version, named bool) {
 // Settings has the first argument of each directive, by the directive's name in lower case.
 type Settings map[string]string
 
+// Value returns the value of a directive, or "".
+func (s Settings) Value(name string) string { return s[name] }
+
 // ParseSettings returns the settings of a server that starts with a configuration and command-line options. The last line wins.
 func ParseSettings(text string, options []string) Settings {
 	for _, o := range options {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"redislab/lab/internal/holdings"
 	"redislab/lab/internal/kinds"
 	"redislab/lab/say"
 	"redislab/lab/view"
@@ -26,7 +27,8 @@ type Host struct {
 	// These say how its next start goes.
 	MayHaveSnapshot, MayHaveAOF bool
 	LoadsAOF                    bool
-	StartsAsReplicaOf           string // an address
+	StartsAsReplicaOf           string         // an address
+	Loads                       *holdings.Copy // nil if its files can't be read
 }
 
 // sighting is a node as it last answered.
@@ -37,8 +39,8 @@ type sighting struct {
 	// dataOffset is its offset when its data last changed. Pings and the sentinels' hellos advance only Offset.
 	dataOffset int64
 
-	hasEnded  bool // that process, so the node has only its files
-	hasLapsed bool // and they may lack its last writes
+	hasEnded bool // that process, so the node has only its files
+	ending   holdings.Ending
 }
 
 // splitCount counts the acknowledged writes that only a replaced master has.
@@ -84,22 +86,27 @@ func (l *Lab) See(v view.View) {
 func (s *sighting) update(n view.NodeView) {
 	if !n.Answers() || n.RunID == "" && n.Sentinel == nil || n.LoadedPercent > 0 {
 		if !s.hasEnded && (n.Ended() || n.PID != s.PID) {
-			s.hasEnded, s.hasLapsed = true, !s.hasSaved(n)
+			s.hasEnded, s.ending = true, s.endingOf(n)
 		}
 		return
 	}
 	if n.RunID != s.RunID || n.Keys != s.Keys || n.Changes != s.Changes || n.Offset < s.dataOffset {
 		s.dataOffset = n.Offset
 	}
-	s.NodeView, s.hasEnded, s.hasLapsed = n, false, false
+	s.NodeView, s.hasEnded = n, false
 }
 
-// hasSaved reports whether a node that has just ended has written all of its data.
-func (s *sighting) hasSaved(n view.NodeView) bool {
-	if s.host.Replied == nil || s.host.HasBadDisk || s.host.Replied.CantAppend || n.PoweredOff {
-		return false
+// endingOf returns how a node that has just ended has left its files.
+func (s *sighting) endingOf(n view.NodeView) holdings.Ending {
+	if s.host.Replied == nil {
+		return holdings.Ending{}
 	}
-	return s.host.Replied.HasAOF || n.State == view.StateStopped && s.host.Settings["save"] != ""
+	return holdings.Ending{
+		HadAOF:        s.host.Replied.HasAOF,
+		HadSavePoints: s.host.Settings["save"] != "",
+		WasClean:      n.State == view.StateStopped,
+		HadDiskFault:  s.host.HasBadDisk || s.host.Replied.CantAppend || n.PoweredOff,
+	}
 }
 
 // SeeHost takes what is known of a node of the last view. It keeps the last replies of a node that doesn't answer.

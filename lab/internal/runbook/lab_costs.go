@@ -134,13 +134,13 @@ func (f *forecast) mayOverwrite(m *member) bool {
 	if m.isSentinel() || !m.mayHaveKeys() {
 		return false
 	}
-	if master := f.follows[m]; master != nil && !f.hasAllOf(master, m) {
+	if master := f.follows[m]; master != nil && !f.covers(master, m) {
 		return true
 	}
 	return slices.ContainsFunc(f.heirsOf(m.leader), func(heir *member) bool {
 		isNewMaster := heir != m.leader || heir.last.hasEnded // then even a dead node's copy is doomed
 		syncs := f.willRun(m) && (f.changed[m] || f.changed[heir])
-		return heir != m && (isNewMaster || syncs) && !f.hasAllOf(heir, m)
+		return heir != m && (isNewMaster || syncs) && !f.covers(heir, m)
 	})
 }
 
@@ -149,40 +149,13 @@ func (m *member) mayHaveKeys() bool {
 	return m.Keys != 0 && (!m.last.hasEnded || m.last.host.MayHaveSnapshot || m.last.host.MayHaveAOF)
 }
 
-// loadsAllData reports whether a node that has ended will start with all that it had.
-func (m *member) loadsAllData() bool {
-	h := m.last.host
-	if m.last.hasLapsed || h.Replied == nil || h.Replied.HasAOF != h.LoadsAOF {
-		return false
-	}
-	return h.LoadsAOF && h.MayHaveAOF || !h.LoadsAOF && h.MayHaveSnapshot
-}
-
-// hasAllOf reports whether a member is shown to have every write that another one has.
-func (s *scene) hasAllOf(m, other *member) bool {
-	isImpaired := len(s.faultsBetween(m, other)) > 0
-	switch {
-	case m.last.hasEnded && !m.loadsAllData(), m.Keys <= 0, m.History.ID == "":
-		return false
-	case m.IsMaster && m.History.ID == other.History.ID: // it wrote that history
-		return true
-	case m.IsLinked && !isImpaired && s.masterOf(m) == other && other.answers():
-		return true
-	case m.IsLinked && other.IsLinked && m.History.ID == other.History.ID: // their offsets are from different instants
-		return len(s.faultsBetween(m, s.masterOf(m))) == 0 || m.Offset >= other.Offset
-	case other.IsMaster && !other.answers() && isImpaired && m.Offset <= other.Offset:
-		return false // it may have taken writes after its last answer
-	}
-	return m.includes(&Node{Offset: other.last.dataOffset, History: other.History})
-}
-
 // sureLoss returns how many writes go if the only victim is a replaced master that gets to hear of its successor.
 func (f *forecast) sureLoss(victims []*member) int {
 	if len(victims) != 1 || f.split.isSpoiled {
 		return 0
 	}
 	old := victims[0]
-	hasOwnData := func(m *member) bool { return m != old.leader && m.mayHaveKeys() && !f.hasAllOf(old.leader, m) }
+	hasOwnData := func(m *member) bool { return m != old.leader && m.mayHaveKeys() && !f.covers(old.leader, m) }
 	isDemoted := old.isReplacedMaster() && f.heals && f.isKeptUnaware(old)
 	if !isDemoted || f.mayBeReplaced(old.leader) || len(pick(f.shardOf(old.leader), hasOwnData)) != 1 {
 		return 0

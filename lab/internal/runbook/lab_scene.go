@@ -135,11 +135,11 @@ func (s *scene) votersOf(leader *member) []*member {
 	})
 }
 
-// faultsBetween returns the faults on the links from a member to some others, and back.
+// faultsBetween returns the faults on the links from a member to some others, and back. It skips nil.
 func (s *scene) faultsBetween(m *member, others ...*member) []view.Fault {
 	return slices.DeleteFunc(slices.Clone(s.view.Faults), func(f view.Fault) bool {
 		return !slices.ContainsFunc(others, func(o *member) bool {
-			return o != m && (f.Touches(m.Name, o.Name, f.Class) || f.Touches(o.Name, m.Name, f.Class))
+			return o != nil && o != m && (f.Touches(m.Name, o.Name, f.Class) || f.Touches(o.Name, m.Name, f.Class))
 		})
 	})
 }

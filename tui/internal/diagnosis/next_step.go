@@ -140,6 +140,9 @@ func (k *look) inform(adviser *evidence.LabAdviser) {
 		if node := k.lab.Node(n.ID); node != nil && filesMatter {
 			known.File = configOf(node)
 			known.Files = k.dataFiles(node, known.File)
+			if known.Files != nil {
+				known.Folder = os.DirFS(node.Dir())
+			}
 		}
 		adviser.SeeNode(n, known, k.report)
 	}

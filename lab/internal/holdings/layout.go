@@ -1,0 +1,130 @@
+package holdings
+
+import (
+	"cmp"
+	"errors"
+	"io/fs"
+	"path"
+	"slices"
+	"strings"
+
+	"redislab/node/aof"
+)
+
+// Layout says which files of its data folder a node loads and writes.
+type Layout struct {
+	Snapshot  string // dbfilename
+	AOFDir    string // appenddirname
+	AOFPrefix string // appendfilename
+	UsesAOF   bool
+}
+
+// LayoutOf returns the layout for a node's settings. setting returns "" for one that has its default.
+func LayoutOf(setting func(name string) string) Layout {
+	return Layout{
+		Snapshot:  cmp.Or(setting("dbfilename"), "dump.rdb"),
+		AOFDir:    cmp.Or(setting("appenddirname"), "appendonlydir"),
+		AOFPrefix: cmp.Or(setting("appendfilename"), "appendonly.aof"),
+		UsesAOF:   strings.EqualFold(setting("appendonly"), "yes"),
+	}
+}
+
+// Manifest returns the name of the file that lists the parts of the append-only file.
+func (l Layout) Manifest() string { return path.Join(l.AOFDir, l.AOFPrefix+".manifest") }
+
+// Stored is the data that a node would load.
+type Stored struct {
+	Copy
+	Files []DataFile // in the order of loading; none if the node would start empty
+}
+
+// Read returns what a node with this layout would load from its data folder. With an append-only file, that never
+// includes the snapshot, and has no position.
+func (l Layout) Read(folder fs.FS) (Stored, error) {
+	names, err := l.loadedNames(folder)
+	if err != nil {
+		return Stored{Copy: Unreadable()}, err
+	}
+	var s Stored
+	for _, name := range names {
+		f, _, err := readFile(folder, name)
+		if err != nil {
+			return Stored{Copy: Unreadable()}, err
+		}
+		if len(s.Files) == 0 {
+			s.Copy = f.Copy
+		} else if !f.IsEmpty() {
+			s.Copy = Unreadable()
+		}
+		s.Files = append(s.Files, f)
+	}
+	if l.UsesAOF || s.Keys < 0 { // a damaged snapshot doesn't reach its position
+		s.Position = Position{}
+	}
+	return s, nil
+}
+
+func (l Layout) loadedNames(folder fs.FS) (names []string, err error) {
+	if !l.UsesAOF {
+		return nameIfExists(folder, l.Snapshot)
+	}
+	text, err := fs.ReadFile(folder, l.Manifest())
+	if errors.Is(err, fs.ErrNotExist) {
+		return nameIfExists(folder, l.AOFPrefix) // from before Redis 7
+	}
+	if err != nil {
+		return nil, err
+	}
+	manifest, err := aof.ParseManifest(text)
+	if err != nil {
+		return nil, err
+	}
+	for _, part := range slices.Concat([]aof.File{manifest.Base}, manifest.Incr) {
+		if part.Name != "" {
+			names = append(names, path.Join(l.AOFDir, part.Name))
+		}
+	}
+	return names, nil
+}
+
+func nameIfExists(folder fs.FS, name string) ([]string, error) {
+	_, err := fs.Stat(folder, name)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	return []string{name}, err
+}
+
+// Running is a node that runs, as far as its files are concerned.
+type Running struct {
+	Layout             // by its present settings
+	HasSaved      bool // it has written a snapshot since its start
+	HasWrittenAOF bool // since its start, even if it no longer does
+}
+
+// ForeignFiles returns the data files that the node has neither loaded nor written. All others count as its memory.
+func (r Running) ForeignFiles(folder fs.FS) ([]DataFile, error) {
+	all, err := Files(folder)
+	return slices.DeleteFunc(all, func(f DataFile) bool {
+		if f.Name == r.Snapshot {
+			return r.HasSaved || !r.hasSkipped(folder, f)
+		}
+		isAOFPart := strings.HasPrefix(f.Name, path.Join(r.AOFDir, r.AOFPrefix))
+		return isAOFPart && (r.UsesAOF || r.HasWrittenAOF)
+	}), err
+}
+
+// hasSkipped reports whether the node has begun an empty append-only file beside an older snapshot. That happens when
+// somebody sets appendonly in the configuration file instead of at the running node.
+func (r Running) hasSkipped(folder fs.FS, snapshot DataFile) bool {
+	if !r.UsesAOF {
+		return false
+	}
+	names, err := r.loadedNames(folder)
+	if err != nil || len(names) == 0 {
+		return true
+	}
+	base, _, err := readFile(folder, names[0])
+	isOlder := base.IsSnapshot && base.madeAt < snapshot.madeAt
+	return err != nil || (base.IsEmpty() && !isOlder)
+}

@@ -1,0 +1,36 @@
+package runbook
+
+import "redislab/lab/internal/holdings"
+
+// covers reports whether the judge of data is sure that a member has every write of another one, once both run. An
+// empty member covers nobody: the learner should hear of a cost before the last keys go, even after a FLUSHALL.
+func (s *scene) covers(m, other *member) bool {
+	held := holdings.InMemory(m.last.NodeView)
+	held.IsCurrent = held.IsCurrent || s.keepsUpWith(m, other)
+	if m.last.hasEnded {
+		host := m.last.host
+		held = holdings.AfterRestart(held, m.last.ending, holdings.NextStart{
+			LoadsAOF: host.LoadsAOF, MayHaveSnapshot: host.MayHaveSnapshot, MayHaveAOF: host.MayHaveAOF, Loads: host.Loads,
+		})
+	}
+	return held.Keys > 0 && holdings.Has(held, s.copyAsSeenBy(m, other)) == holdings.Yes
+}
+
+// keepsUpWith reports whether a replica gets the writes of another member as they come. Their offsets are from
+// different instants then, and say nothing.
+func (s *scene) keepsUpWith(m, other *member) bool {
+	master := s.masterOf(m)
+	hasSoundLink := m.IsLinked && master != nil && len(s.faultsBetween(m, master)) == 0
+	return hasSoundLink && (other.IsLinked || (other == master && other.answers()))
+}
+
+// copyAsSeenBy returns the data of another member, up to its last write.
+func (s *scene) copyAsSeenBy(m, other *member) holdings.Copy {
+	c := holdings.InMemory(other.last.NodeView)
+	c.Offset = other.last.dataOffset
+	isSilentMaster := other.IsMaster && !other.answers()
+	isImpaired := len(s.faultsBetween(m, other)) > 0
+	c.MayHaveMore = isSilentMaster && isImpaired && m.Offset <= other.Offset
+	c.IsWritable = !other.IsMaster && !other.now.ClusterMode && other.setting("replica-read-only") == "no"
+	return c
+}
