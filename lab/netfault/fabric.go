@@ -75,7 +75,10 @@ type addrOwner struct {
 // addresses look like those of the loopback interface. Nobody outside can connect to it, and nobody inside can reach anything else.
 func NewMemory(c clock.Clock, seed uint64) *Fabric {
 	f := New(c, seed)
-	f.memory = &memNetwork{listeners: map[string]*memListener{}, lastDialPort: firstEphemeralPort}
+	f.memory = &memNetwork{
+		listeners: map[string]*memListener{}, keepAlives: map[*memConn]net.KeepAliveConfig{},
+		lastDialPort: firstEphemeralPort,
+	}
 	return f
 }
 

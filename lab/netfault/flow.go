@@ -38,6 +38,7 @@ type flow struct {
 	idleBuffers    *bufferPool  // where queued goes while it is empty; nil to keep it
 	lastDueAt      time.Time    // when the latest chunk is due; no later one may overtake it
 	writeErr       error        // the error for writers when the reader is gone or the connection was lost
+	readErr        error        // see failNow
 	isWriterClosed bool         // the writer has finished
 	isWriteWaiting bool         // a write waits for room, and others must wait behind it
 	dropsNextWrite bool         // the reader has closed in order, which a writer learns from the reset that answers its next bytes
@@ -309,6 +310,9 @@ const maxIdleBuffer = 16 << 10
 
 // takeArrived moves the bytes that have arrived to p. It returns the end of the stream only when no bytes are before it.
 func (q *flow) takeArrived(p []byte) (n int, err error) {
+	if q.readErr != nil {
+		return 0, q.readErr
+	}
 	for q.hasArrived() {
 		head := &q.chunks[0]
 		if err = head.endErr; head.isLost {
@@ -340,7 +344,7 @@ func (q *flow) takeArrived(p []byte) (n int, err error) {
 func (q *flow) peek() (hasData bool, err error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if !q.hasArrived() {
+	if q.readErr == nil && !q.hasArrived() {
 		return false, nil
 	}
 	_, err = q.takeArrived(nil)

@@ -2,17 +2,20 @@ package netfault
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net"
 	"net/netip"
 	"os"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
 	"redislab/lab/clock"
 	"redislab/lab/internal/peek"
+	"redislab/lab/internal/socket"
 	"redislab/lab/say"
 )
 
@@ -26,6 +29,7 @@ const (
 type memNetwork struct {
 	mu           sync.Mutex
 	listeners    map[string]*memListener
+	keepAlives   map[*memConn]net.KeepAliveConfig
 	lastDialPort uint16 // the latest that a dialling end got
 	lastNodePort int    // the latest that reserve chose
 	staggerSeed  uint64 // 0 without Stagger
@@ -111,6 +115,9 @@ func (m *memNetwork) dial(ctx context.Context, f *Fabric, from string, to addrOw
 		ofClient, ofNode := mine.closed, theirs.closed // the buffers needn't outlive the connection
 		f.clients.Add(to.nodeID, func() bool { return !isClosed(ofClient) && !isClosed(ofNode) })
 	}
+	if o, _ := socket.OptionsOf(ctx); o.KeepAlive.Enable {
+		m.keepAlive(mine, o.KeepAlive)
+	}
 	if IsClient(from) {
 		return memClientConn{mine}, nil
 	}
@@ -174,6 +181,8 @@ type memConn struct {
 	inbox, outbox *inbox // outbox is the other end's inbox
 	once          sync.Once
 	closed        chan struct{}
+
+	hasReportedEnd atomic.Bool // see reportOnce
 }
 
 func newMemConn(f *Fabric, local, remote net.Addr, in, out *flow) *memConn {
@@ -194,6 +203,7 @@ func (c *memConn) Read(p []byte) (int, error) {
 	}
 	c.inbox.beginRead()
 	n, err := c.in.pop(p, c.rd, c.closed)
+	err = c.reportOnce(err, io.EOF)
 	c.inbox.endRead(n)
 	c.fabric.notifyTaps(c.in.link, c.inStream, p[:n])
 	return n, ioError("read", c, err)
@@ -211,7 +221,26 @@ func (c *memConn) WriteDelayed(p []byte, delay time.Duration) (int, error) {
 	if err != nil && isClosed(c.closed) {
 		err = net.ErrClosed
 	}
+	if errors.Is(err, syscall.EPIPE) {
+		_, pending := c.in.peek()
+		if isFatal(pending) {
+			err = c.reportOnce(pending, err)
+		}
+	}
 	return n, ioError("write", c, err)
+}
+
+// isFatal reports whether TCP has given up a connection with err.
+func isFatal(err error) bool {
+	return errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.ETIMEDOUT)
+}
+
+// reportOnce does what Linux does with a fatal error: one read or write gets it, and all others get later.
+func (c *memConn) reportOnce(err, later error) error {
+	if err != nil && isFatal(err) && c.hasReportedEnd.Swap(true) {
+		return later
+	}
+	return err
 }
 
 // TryWrite writes all of p if that needs no waiting, and reports whether it did. A node then needn't wake a goroutine to write.
@@ -245,6 +274,7 @@ func (c *memConn) closeWith(with error) (first bool) {
 		close(c.closed)
 		c.in.link.open.Add(-1)
 		c.inbox.close()
+		c.fabric.memory.endKeepAlive(c)
 		unread := c.in.closeReader(syscall.EPIPE)
 		if unread {
 			with = syscall.ECONNRESET

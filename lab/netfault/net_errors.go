@@ -1,12 +1,13 @@
 package netfault
 
 import (
-	"context"
 	"errors"
 	"io"
 	"net"
 	"os"
 	"syscall"
+
+	"redislab/lab/internal/socket"
 )
 
 func errTimedOut() error { return os.NewSyscallError("connect", syscall.ETIMEDOUT) }
@@ -21,10 +22,7 @@ func dialError(network, addr string, err error) error {
 	if errors.As(err, &op) {
 		return err
 	}
-	if errors.Is(err, context.DeadlineExceeded) {
-		err = os.ErrDeadlineExceeded // its Timeout method returns true
-	}
-	return &net.OpError{Op: "dial", Net: network, Addr: tcpAddr(addr), Err: err}
+	return &net.OpError{Op: "dial", Net: network, Addr: tcpAddr(addr), Err: socket.DialCause(err)}
 }
 
 // ioError returns the error of a read or write in the form that package net uses. The end of a stream stays io.EOF.
