@@ -13,6 +13,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"redislab/lab/internal/caller"
 )
 
 // A bubble in which somebody waits for a lock does not end: its time stands still, and with it everything that could release the lock.
@@ -159,7 +161,7 @@ type goroutine struct {
 func (g goroutine) isRunning() bool {
 	isInFileCall := strings.HasPrefix(g.state, "syscall") && strings.Contains(g.frames, "\nos.")
 	if isInFileCall {
-		return strings.HasPrefix(firstCaller(g.frames), "redislab/node/")
+		return strings.HasPrefix(firstCaller(g.frames), caller.InModule("node/"))
 	}
 	return strings.HasPrefix(g.state, "runn") || strings.HasPrefix(g.state, "GC ") || g.state == "preempted"
 }
@@ -237,7 +239,7 @@ func (w *hangWatchdog) findSpinners() string {
 	return text.String() + "Time passes only while every goroutine waits, so a loop that polls or retries must sleep."
 }
 
-var labGoroutinePattern = regexp.MustCompile(`created by redislab/(node|lab)[./]`)
+var labGoroutinePattern = regexp.MustCompile("created by " + regexp.QuoteMeta(caller.InModule("")) + `(node|lab)[./]`)
 
 var bubblePattern = regexp.MustCompile(`synctest bubble \d+`)
 
@@ -250,29 +252,29 @@ const adoptAdvice = "  Lab.Adopt prevents that, if it gets the client before its
 func (a advice) brokenSimulationRule(state, frames string) string {
 	isLock := strings.HasPrefix(state, "sync.") || strings.HasPrefix(state, "semacquire")
 	isSystem := strings.HasPrefix(state, "IO wait") || strings.HasPrefix(state, "syscall")
-	switch caller := firstCaller(frames); {
-	case isLock && strings.Contains(caller, "/go-redis/") && (strings.Contains(caller, "(*PubSub)") || strings.Contains(caller, "(*channel)")):
+	switch first := firstCaller(frames); {
+	case isLock && strings.Contains(first, "/go-redis/") && (strings.Contains(first, "(*PubSub)") || strings.Contains(first, "(*channel)")):
 		return "go-redis holds a subscriber's lock while it connects, and the node or a sentinel doesn't answer at once.\n" +
 			"  Receive with PubSub.Channel on an adopted client, and change subscriptions only while the node answers."
-	case isLock && strings.HasSuffix(caller, "(*sentinelFailover).Close"):
+	case isLock && strings.HasSuffix(first, "(*sentinelFailover).Close"):
 		return "Close waits for a lock that the client holds while it looks for the master.\n" +
 			"  Don't close the client yourself during a fault: the lab closes an adopted client."
-	case isLock && strings.Contains(caller, "(*sentinelFailover)"):
+	case isLock && strings.Contains(first, "(*sentinelFailover)"):
 		return "The client holds this lock while it looks for the master, and a sentinel doesn't answer at once.\n" +
 			adoptAdvice
-	case isLock && strings.Contains(caller, "(*sentinelClient)"):
+	case isLock && strings.Contains(first, "(*sentinelClient)"):
 		return "The client holds this lock while it looks for the master, and a sentinel or the master doesn't answer at once."
-	case isLock && strings.Contains(caller, "/go-redis/") && strings.Contains(frames, "/go-redis/v9@v9.7."),
-		isLock && strings.Contains(caller, "(*cmdsInfoCache)"):
+	case isLock && strings.Contains(first, "/go-redis/") && strings.Contains(frames, "/go-redis/v9@v9.7."),
+		isLock && strings.Contains(first, "(*cmdsInfoCache)"):
 		return "This version of go-redis holds the lock while it connects, even after Lab.Adopt.\n" +
 			"  Upgrade it: go get github.com/redis/go-redis/v9@latest"
-	case isLock && strings.Contains(caller, "/go-redis/"):
+	case isLock && strings.Contains(first, "/go-redis/"):
 		return "go-redis holds this lock while it waits for a node, usually in the first handshake.\n" + adoptAdvice
 	case isLock:
 		return "Another goroutine holds this lock while it waits for the network or for time. Release the lock first, or use a channel as the lock."
 	case isSystem && strings.Contains(frames, ").Accept("):
 		return "This server listens on a real socket, as with httptest.NewServer or net.Listen. Give it a listener from Lab.Listen, and give its clients\n" +
-			"  Lab.Dialer. `go doc redislab/lab Lab.Listen` has an example."
+			"  Lab.Dialer. `go doc " + caller.InModule("lab") + " Lab.Listen` has an example."
 	case isSystem:
 		return "This is a real connection or file, which can't be waited for in simulated time. " +
 			"Give the client the lab's dialer, " + a.dialer + "."
@@ -311,7 +313,8 @@ func firstCaller(frames string) string {
 func userStackFrames(frames string) string {
 	var own []string
 	for i, call := range framesOutsideStdlib(frames) {
-		if (i == 0 || !strings.Contains(call.function, "/go-redis/")) && !strings.HasPrefix(call.function, "redislab/lab/netfault.") {
+		if (i == 0 || !strings.Contains(call.function, "/go-redis/")) &&
+			!strings.HasPrefix(call.function, caller.InModule("lab/netfault.")) {
 			own = append(own, call.function+" at "+call.file)
 		}
 	}

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"redislab/lab/internal/caller"
 )
 
 // maxBlockedTime is how long a whole test may wait, in simulated time, for a reply that has no deadline.
@@ -131,7 +133,7 @@ func (w *hangWatchdog) describeLeftovers() string {
 func (g goroutine) userPlace() string {
 	for _, call := range framesOutsideStdlib(g.frames) {
 		function := strings.TrimPrefix(call.function, "created by ")
-		isLab := strings.HasPrefix(function, "redislab/") && !strings.Contains(call.file, "_test.go:")
+		isLab := caller.IsOurs(function) && !strings.Contains(call.file, "_test.go:")
 		isLibrary := strings.Contains(call.file, "@v") || strings.Contains(function, "/go-redis/")
 		if !isLab && !isLibrary && !strings.HasPrefix(call.file, "_testmain.go") {
 			return function + " at " + call.file
@@ -145,7 +147,7 @@ func (g goroutine) libraryPlace() string {
 	for _, call := range slices.Backward(framesOutsideStdlib(g.frames)) {
 		switch {
 		case strings.HasPrefix(call.function, "created by "):
-		case strings.HasPrefix(call.function, "redislab/"), strings.Contains(call.function, "/go-redis/"):
+		case caller.IsOurs(call.function), strings.Contains(call.function, "/go-redis/"):
 			return ""
 		default:
 			return call.function + " at " + call.file
