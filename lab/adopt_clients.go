@@ -1,10 +1,12 @@
 package lab
 
 import (
+	"fmt"
 	"slices"
 	"sync"
 
 	"redislab/lab/internal/adopt"
+	"redislab/lab/internal/caller"
 	"redislab/lab/netfault"
 	"redislab/lab/view"
 
@@ -29,6 +31,11 @@ func (o *Observer) newFailoverClient(fo *redis.FailoverOptions) *redis.Client {
 // Adopt prepares a go-redis client of your own for the lab, and keeps all its options. It takes every kind of client,
 // and types that embed one. Call Adopt before the first command, and let the lab close the client.
 //
+// In simulated time, Adopt connects a plain, ring or cluster client that has no Dialer, under the name [ClientEnd].
+// In a sweep, that client is the operation's. Its TLSConfig, DialTimeout and hooks apply as in production. Prefer this
+// to a Dialer, with which go-redis 9.24 is slower to leave a cluster's dead master. A failover client still needs
+// [Lab.Dialer], and so does a constructor that sends a command.
+//
 // go-redis holds locks while it waits for the network, which stops simulated time. An adopted client can wait for
 // slow links, and for nodes and sentinels that are frozen or dead. Package inproc lists the exceptions.
 //
@@ -42,7 +49,21 @@ func (l *Lab) Adopt(client redis.UniversalClient) {
 		return
 	}
 	network := adopt.Network{Closed: l.ctx.Done(), SentinelsAnswerAtOnce: l.sentinelsAnswerAtOnce, Subscribe: l.Subscribe}
+	network.Dial, network.DialerName = l.Dialer(ClientEnd), fmt.Sprintf("l.Dialer(%q)", ClientEnd)
+	if swept := adopt.SweptDialer(l); swept != nil {
+		network.Dial, network.DialerName = swept(), "c.Dialer()"
+	}
+	if isFromPracticeEnv(caller.Find()) {
+		network.Dial = nil
+	}
 	closeWithLab(l, l.adopted.Adopt(network, client))
+}
+
+// isFromPracticeEnv reports whether a call comes from Env.CloseAtExit in a practice folder, whose stored files can't be
+// changed. The exercises aim their faults at the name in env.Dialer, so a client with another name would pass unharmed.
+func isFromPracticeEnv(c caller.Call) bool {
+	isShop := slices.ContainsFunc([]string{"shop.", caller.InModule("exercises/practice/shop.")}, c.IsFrom)
+	return isShop && c.IsWithin("labEnv")
 }
 
 // sentinelsAnswerAtOnce reports whether no fault stands between any client and any sentinel.

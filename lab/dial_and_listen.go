@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"os"
 	"slices"
 	"time"
 
@@ -15,7 +14,7 @@ import (
 	"redislab/lab/internal/caller"
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/peek"
-	"redislab/lab/internal/simtime"
+	"redislab/lab/internal/socket"
 	"redislab/lab/netfault"
 	"redislab/lab/say"
 	"redislab/lab/view"
@@ -25,7 +24,7 @@ import (
 // that faults on client links affect them. A connection that can't be made fails after five seconds at most: go-redis leaves such a limit to
 // the dialer, and closing a FailoverClient waits for a dial that is under way.
 func (l *Lab) Dialer(end string) func(ctx context.Context, network, addr string) (net.Conn, error) {
-	origin, dial := caller.Find().Beyond("redislab/lab/sweep.(*Case).").Position(), l.dialer(end)
+	origin, dial := caller.Find().Beyond(caller.InModule("lab/sweep.(*Case).")).Position(), l.dialer(end)
 	return func(ctx context.Context, network, addr string) (net.Conn, error) {
 		return dial(context.WithValue(ctx, originKey{}, origin), network, addr)
 	}
@@ -34,6 +33,9 @@ func (l *Lab) Dialer(end string) func(ctx context.Context, network, addr string)
 // dialer is Dialer for the lab's own clients.
 func (l *Lab) dialer(end string) dialFunc {
 	return func(ctx context.Context, _, addr string) (net.Conn, error) {
+		if _, hasOwnLimit := socket.OptionsOf(ctx); hasOwnLimit {
+			return l.Dial(ctx, end, addr)
+		}
 		ctx, cancel := context.WithTimeout(ctx, dialTimeout)
 		defer cancel()
 		return l.Dial(ctx, end, addr)
@@ -57,11 +59,12 @@ func (l *Lab) Dial(ctx context.Context, end, addr string) (net.Conn, error) {
 	if !l.inBubble() {
 		return l.dialRecorded(ctx, end, addr)
 	}
+	l.adopted.NoteDial()
 	dial := func(ctx context.Context) (net.Conn, error) {
 		ctx, err := l.keepTimeGoing(ctx, end, addr)
 		if err != nil {
 			l.clientNames.noteConnect(end)
-			return nil, &net.OpError{Op: "dial", Net: "tcp", Err: err}
+			return nil, socket.DialError(addr, err)
 		}
 		conn, err := l.dialRecorded(ctx, end, addr)
 		if err != nil {
@@ -110,47 +113,13 @@ func (l *Lab) isCut(a, b string, class Class) bool {
 	})
 }
 
-// sentinelRedialDelay is how long rueidis needs to reach a sentinel again in simulated time.
-const sentinelRedialDelay = 50 * time.Millisecond
-
-// keepTimeGoing adapts a dial to the libraries whose reconnects would stop simulated time.
-func (l *Lab) keepTimeGoing(ctx context.Context, end, addr string) (context.Context, error) {
-	dialer := simtime.CallingDialer()
-	n := l.nodeDialedAt(addr)
-	if n == nil {
-		n = l.Node(l.addresses.NodeIDs()[addr]) // it may have moved
-	}
-	if n != nil && !n.spec.Sentinel {
-		holdsMutex, err := adopt.BeforeDataNode(ctx)
-		if err != nil {
-			return ctx, err
-		}
-		if holdsMutex {
-			dialer = simtime.HoldsMutex
-		}
-	}
-	switch dialer {
-	case simtime.HoldsMutex:
-		if l.IsSilent(end, addr) {
-			l.adopted.SoftenedDials.Add(1)
-			return ctx, os.ErrDeadlineExceeded
-		}
-		isSilent := func() bool { return l.IsSilent(end, addr) }
-		ctx = adopt.WithLockHeld(ctx, adopt.Peer{IsSilent: isSilent, Subscribe: l.Subscribe})
-		return netfault.WithoutWaiting(ctx), nil // a name may be stale, and a node may move in this very instant
-	case simtime.NeverPauses:
-		return ctx, l.Clock().Sleep(ctx, sentinelRedialDelay)
-	}
-	return ctx, nil
-}
-
-// SoftenedDials returns how many dials to a silent node have timed out at once, because a wait would have stopped
-// simulated time. That happens to the reconnects of go-redis's PubSub.Channel and of rueidis's sentinel client.
-func (l *Lab) SoftenedDials() int { return int(l.adopted.SoftenedDials.Load()) }
-
 // dial connects to a node as the given end.
 func (l *Lab) dial(ctx context.Context, end, addr string) (net.Conn, error) {
 	l.clientNames.noteConnect(end)
+	config := l.clientTLS
+	if own, ok := socket.OptionsOf(ctx); ok {
+		config = own.TLSFor(addr)
+	}
 	lookup, endLookup := l.life.UntilClosed(ctx) // a slow answer must not outlast the lab
 	addr, err := l.names.ResolveAddr(lookup, addr)
 	endLookup()
@@ -158,11 +127,11 @@ func (l *Lab) dial(ctx context.Context, end, addr string) (net.Conn, error) {
 		return nil, err
 	}
 	conn, err := l.backend.Dial(ctx, end, addr)
-	if err != nil || l.clientTLS == nil {
+	if err != nil || config == nil {
 		return conn, err
 	}
 	defer adopt.GuardTLS(ctx, conn)()
-	c := l.tlsClient(conn)
+	c := l.tlsClient(conn, config)
 	if err := c.HandshakeContext(ctx); err != nil {
 		conn.Close()
 		return nil, err
@@ -176,11 +145,11 @@ type tlsConn interface {
 }
 
 // tlsClient returns a *tls.Conn, which callers of Dial may rely on, unless a tap will hide it from go-redis.
-func (l *Lab) tlsClient(conn net.Conn) tlsConn {
+func (l *Lab) tlsClient(conn net.Conn, config *tls.Config) tlsConn {
 	if l.story.Load() == nil {
-		return tls.Client(conn, l.clientTLS)
+		return tls.Client(conn, config)
 	}
-	return peek.TLSClient(conn, l.clientTLS)
+	return peek.TLSClient(conn, config)
 }
 
 // adminConn returns a new connection from the lab itself to the node.

@@ -118,6 +118,8 @@ type Outcome struct {
 	SkippedSilence bool `json:",omitempty"` // a client got an error at once from a sentinel that was silent
 	SoftenedDials  int  `json:",omitempty"` // see lab.Lab.SoftenedDials
 
+	Softenings []lab.Softening `json:",omitempty"` // see lab.Lab.Softenings
+
 	miss say.Text // why a line was not played
 }
 

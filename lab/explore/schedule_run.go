@@ -149,6 +149,7 @@ func (r *Run) end(failure string) Outcome {
 	defer r.mu.Unlock()
 	o := r.outcome
 	o.Lasted, o.Delay, o.SoftenedDials = lasted, delay, r.lab.SoftenedDials()
+	o.Softenings = slices.Concat(r.lab.Softenings(), o.Softenings)
 	o.Profile = Profile{Lasts: o.Lasted - r.programStart, Clients: slices.Sorted(maps.Keys(r.profile.clients)), Commands: slices.Sorted(maps.Keys(r.profile.commands))}
 	if i := slices.IndexFunc(events, func(e lab.Event) bool { return e.Kind == lab.EventSettling }); i >= 0 {
 		o.Profile.Lasts, o.Profile.Settles = events[i].At.Sub(r.labStartedAt)-r.programStart, true

@@ -8,6 +8,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/internal/adopt"
+	"redislab/lab/internal/caller"
 	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 	"redislab/lab/secret"
@@ -41,6 +42,8 @@ type Report struct {
 	FrozenHosts    int // schedules tried in which a master froze with a sentinel; they come on top of Settings.Schedules
 	SkippedSilence int // schedules that passed with Outcome.SkippedSilence
 	SoftenedDials  int // schedules that passed with Outcome.SoftenedDials
+
+	softened [adopt.NumSoftenings]int // schedules that passed with each
 
 	slips   *[]Slip  // a pointer keeps Report comparable
 	Failure *Failure // nil if none was found; see also Verdict
@@ -121,6 +124,11 @@ func (r *Report) addOutcome(job Job, o Outcome) {
 	if o.SoftenedDials > 0 && o.Verdict == Passed {
 		r.SoftenedDials++
 	}
+	for i, s := range adopt.AllSoftenings() {
+		if s != adopt.FailedDial && slices.Contains(o.Softenings, s) && o.Verdict == Passed {
+			r.softened[i]++
+		}
+	}
 	if o.SkippedSilence && o.Verdict == Passed {
 		r.SkippedSilence++
 	}
@@ -153,7 +161,11 @@ func (r Report) Summary() say.Text {
 // Coverage says what the search has tried, and which faults it had to soften.
 func (r Report) Coverage() say.Text {
 	text := withSoftened(r.describeSchedules(), r.SkippedSilence, adopt.SkippedSilence())
-	return withSoftened(text, r.SoftenedDials, adopt.SoftenedDial())
+	text = withSoftened(text, r.SoftenedDials, adopt.FailedDial.Text())
+	for i, s := range adopt.AllSoftenings() {
+		text = withSoftened(text, r.softened[i], s.Text())
+	}
+	return text
 }
 
 func withSoftened(text say.Text, schedules int, how say.Text) say.Text {
@@ -265,7 +277,7 @@ func shortenLog(output string) string {
 		return strings.HasPrefix(line, "panic: ") || strings.HasPrefix(line, StandsStill)
 	}); i >= 0 {
 		lines = lines[i:min(len(lines), i+maxOutputLines)]
-		if end := slices.IndexFunc(lines, func(line string) bool { return strings.HasPrefix(line, "redislab/lab/inproc.") }); end > 1 {
+		if end := slices.IndexFunc(lines, func(line string) bool { return strings.HasPrefix(line, caller.InModule("lab/inproc.")) }); end > 1 {
 			lines = lines[:end-1]
 		}
 	} else if left := len(lines) - maxOutputLines; left > 0 {

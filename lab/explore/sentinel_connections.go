@@ -8,6 +8,8 @@ import (
 	"syscall"
 
 	"redislab/lab/internal/adopt"
+	"redislab/lab/internal/lists"
+	"redislab/lab/internal/simtime"
 	"redislab/lab/internal/tap"
 	"redislab/node/syserr"
 )
@@ -48,6 +50,11 @@ func (r *Run) dialSentinel(
 		}
 		if !syserr.Is(err, syscall.ECONNREFUSED) {
 			return nil, err
+		}
+		if simtime.IsInGoRedis() { // other libraries don't repeat a refused dial
+			r.mu.Lock()
+			r.outcome.Softenings = lists.AppendNew(r.outcome.Softenings, adopt.SkippedRedials)
+			r.mu.Unlock()
 		}
 	}
 	conn, _ := net.Pipe() // for its addresses and deadlines

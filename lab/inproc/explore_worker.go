@@ -2,6 +2,7 @@ package inproc
 
 import (
 	"os"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -59,6 +60,9 @@ func playJob(t *testing.T, s explore.Settings, job explore.Job, bubble simtime.M
 			o := run.End()
 			if o.SkippedSilence && bubble == simtime.Replay {
 				t.Log("the replay has softened a fault.", adopt.SkippedSilence())
+			}
+			if slices.Contains(o.Softenings, adopt.SkippedRedials) && bubble == simtime.Replay {
+				t.Log("the replay has softened a fault.", adopt.SkippedRedials.Text())
 			}
 			progress(o)
 		})

@@ -61,6 +61,7 @@ func newCase(t *testing.T, l *lab.Lab, a attempt) *Case {
 	c.trigger.strikesMessages = a.settings.strikesMessages()
 	c.aborted, c.abort = context.WithCancelCause(context.Background())
 	c.watcher.OnAdd(c.journal.follow)
+	t.Cleanup(adopt.Sweep(l, c.Dialer))
 	return c
 }
 
@@ -68,6 +69,8 @@ type dialFunc = func(ctx context.Context, network, addr string) (net.Conn, error
 
 // Dialer returns the dialer for the client that runs the operation. The sweep strikes only its connections, and only
 // during [Case.Run]. That client dies in some cases, so give checks and the rival another one, with lab.Lab.Dialer.
+//
+// In simulated time, lab.Lab.Adopt connects a plain, ring or cluster client without a Dialer in the same way.
 func (c *Case) Dialer() func(ctx context.Context, network, addr string) (net.Conn, error) {
 	return c.sweptDialer(pointReader{})
 }
@@ -279,7 +282,7 @@ func (c *Case) finish() outcome {
 	o.hasRun, o.miss, o.commands, o.namesakes = true, cmp.Or(fault.miss, o.miss), c.trigger.commands(), fault.namesakes
 	o.writes, o.loaded = c.journal.sweptWrites(), c.scripts
 	o.unswept = c.unsweptWrites(o.writes)
-	o.isSoftened, o.checksUseClient = c.lab.SoftenedDials() > 0, c.checks.haveSentCommands()
+	o.softenings, o.checksUseClient = c.lab.Softenings(), c.checks.haveSentCommands()
 	o.hasChild, o.hasOtherChild = c.gateways.hasChild.Load(), c.gateways.hasOtherChild.Load()
 	o.server = cmp.Or(c.lab.Backend().Capabilities().Server, c.lab.Backend().Name())
 	if c.t.Skipped() {

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"redislab/lab"
+	"redislab/lab/internal/adopt"
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/simtime"
 )
@@ -42,7 +44,7 @@ type outcome struct {
 	hasRun      bool // unless go test -run or -skip has left it out
 	hasFailed   bool
 	isNotJudged bool
-	isSoftened  bool
+	softenings  []lab.Softening
 	miss        miss     // "" if the case counts
 	namesakes   int      // how many commands had the name of the one to strike
 	unswept     []string // see Report.Unswept
@@ -126,11 +128,21 @@ func (r *Report) add(s strike, o outcome) {
 	case o.miss != "":
 		r.NotCounted[s.name] = o.miss.Error()
 		return
-	case o.isSoftened:
-		r.Softened = append(r.Softened, s.name)
+	default:
+		r.addSoftenings(s.name, o.softenings)
 	}
 	if o.miss != notReached {
 		r.Cases[s.kind.name]++
+	}
+}
+
+func (r *Report) addSoftenings(name string, softenings []lab.Softening) {
+	for _, s := range softenings {
+		if s == adopt.FailedDial {
+			r.Softened = append(r.Softened, name)
+		} else {
+			r.Notes = lists.AppendNew(r.Notes, "the lab has softened a fault. "+s.Text().En)
+		}
 	}
 }
 

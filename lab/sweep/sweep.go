@@ -68,7 +68,7 @@ func On(t *testing.T, newBackend func() lab.Backend, topology lab.Topology, body
 	}
 	strikes := s.plan(t)
 	r = s.runCases(t, strikes)
-	r.Notes = s.notes()
+	r.Notes = append(r.Notes, s.notes()...)
 	s.checkSelection(t, strikes)
 	if reason := r.whyNotJudged(); reason != "" {
 		t.Errorf("%s%s", notJudged, reason)

@@ -10,6 +10,8 @@
 //   - A subscriber's lock, held while it reconnects. The sentinels are asked in the background.
 //   - The lock around CLIENT MAINT_NOTIFICATIONS in the first handshakes. A hook refuses that command for the node.
 //
+// It also connects the clients that have no Dialer, and records how the lab has softened faults.
+//
 // The tests need nodes, and are in lab/inproc/adopted_clients_test.go.
 package adopt
 
@@ -19,12 +21,11 @@ import (
 	"net"
 	"reflect"
 	"sync"
-	"sync/atomic"
 
 	"github.com/redis/go-redis/v9"
 
+	"redislab/lab/internal/goredis"
 	"redislab/lab/internal/lists"
-	"redislab/lab/say"
 	"redislab/lab/view"
 )
 
@@ -33,11 +34,16 @@ type Network struct {
 	Closed                <-chan struct{}
 	SentinelsAnswerAtOnce func() bool
 	Subscribe             func() (events <-chan view.Event, cancel func())
+
+	Dial       Dialer // for clients without one; nil to leave them unconnected
+	DialerName string // what a test writes to get Dial
 }
 
 // Clients holds a lab's adopted clients. The zero value is ready, and it is safe for concurrent use.
 type Clients struct {
-	SoftenedDials atomic.Int64 // see Lab.SoftenedDials
+	Softenings Softenings
+
+	storm storm
 
 	mu      sync.Mutex
 	finders []*masterFinder
@@ -50,10 +56,16 @@ func (cs *Clients) Adopt(network Network, client redis.UniversalClient) io.Close
 	if !isNew {
 		return &closerInTurn{f, client}
 	}
-	hookNode := func(node *redis.Client) { node.AddHook(handshakeHook{}) }
+	hookNode := func(node *redis.Client) {
+		network.connect(node)
+		node.AddHook(handshakeHook{})
+	}
 	switch c := inner.(type) {
 	case *redis.ClusterClient:
 		c.OnNewNode(hookNode)
+		if goredis.AsksSentinels(c.Options()) && c.Options().Dialer == nil {
+			c.AddHook(missingDialerHook{finder: f})
+		}
 		f.loadSlotsInTurn(c.Options())
 	case *redis.Ring:
 		c.OnNewNode(hookNode)
@@ -61,6 +73,12 @@ func (cs *Clients) Adopt(network Network, client redis.UniversalClient) io.Close
 			hookNode(node)
 			return nil
 		})
+	case *redis.Client:
+		network.connect(c)
+		client.AddHook(failoverHook{finder: f})
+		if c.Options().Addr == failoverClientAddr {
+			c.AddHook(missingDialerHook{finder: f})
+		}
 	default:
 		client.AddHook(failoverHook{finder: f})
 	}
@@ -125,10 +143,11 @@ type (
 	noLocksKey struct{}
 )
 
-type dialer = func(ctx context.Context, network, addr string) (net.Conn, error)
+// Dialer is the type of go-redis's option.
+type Dialer = func(ctx context.Context, network, addr string) (net.Conn, error)
 
 // WithoutLocks marks the dialer of a client that holds no lock while it waits, and so counts as adopted.
-func WithoutLocks(dial dialer) dialer {
+func WithoutLocks(dial Dialer) Dialer {
 	return func(ctx context.Context, network, addr string) (net.Conn, error) {
 		return dial(context.WithValue(ctx, noLocksKey{}, true), network, addr)
 	}
@@ -142,20 +161,4 @@ func CallerCanWait(dialCtx context.Context) bool {
 	}
 	cs, ok := dialCtx.Value(clientsKey{}).(*Clients)
 	return ok && cs.callersFinder() != nil
-}
-
-// SkippedSilence tells the user what a search or replay has done for a client that can't wait for a sentinel.
-func SkippedSilence() say.Text {
-	return say.Textf("A silent sentinel gave a client an error at once, to keep simulated time going. "+
-		"On a real network, that client would wait, and might stay stuck. "+
-		"To test that, pass a go-redis client to Lab.Adopt, or use explore.InProcessTime().",
-		"为了让模拟时间继续，无响应的哨兵立即向客户端返回了错误。在真实网络中，该客户端会等待，并可能一直卡住。"+
-			"要测试这种情况，请把 go-redis 客户端传给 Lab.Adopt，或使用 explore.InProcessTime()。")
-}
-
-// SoftenedDial explains a pass in which Lab.SoftenedDials isn't zero.
-func SoftenedDial() say.Text {
-	return say.Textf(
-		"A reconnect to a silent node failed at once, because the client held a mutex. A real one would wait.",
-		"客户端持有互斥锁，所以对无响应节点的重连立即失败了。真实的重连会等待。")
 }

@@ -13,8 +13,9 @@ import (
 
 // Peer is the node that a client dials while it holds a lock.
 type Peer struct {
-	IsSilent  func() bool
-	Subscribe func() (events <-chan view.Event, cancel func())
+	IsSilent   func() bool
+	Subscribe  func() (events <-chan view.Event, cancel func())
+	Softenings *Softenings
 }
 
 type peerKey struct{}
@@ -79,6 +80,7 @@ func (p Peer) timeOutWhenSilent(conn net.Conn) (stop func()) {
 				return
 			}
 		}
+		p.Softenings.Note(FailedHandshake)
 		_ = conn.SetReadDeadline(time.Now()) // on a closed connection, the reads end anyway
 	})
 	return func() {

@@ -9,8 +9,19 @@ import (
 	"redislab/lab/internal/simtime"
 )
 
+// noHook changes nothing. The other hooks embed it.
+type noHook struct{}
+
+func (noHook) DialHook(next redis.DialHook) redis.DialHook { return next }
+
+func (noHook) ProcessHook(next redis.ProcessHook) redis.ProcessHook { return next }
+
+func (noHook) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.ProcessPipelineHook {
+	return next
+}
+
 // handshakeHook refuses CLIENT MAINT_NOTIFICATIONS as the nodes do, but without a round trip.
-type handshakeHook struct{}
+type handshakeHook struct{ noHook }
 
 // replyError is an error reply, as go-redis knows it.
 type replyError string
@@ -26,12 +37,6 @@ func (handshakeHook) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
 		}
 		return next(ctx, cmd)
 	}
-}
-
-func (handshakeHook) DialHook(next redis.DialHook) redis.DialHook { return next }
-
-func (handshakeHook) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.ProcessPipelineHook {
-	return next
 }
 
 // failoverHook also makes the dials of a failover client take turns.

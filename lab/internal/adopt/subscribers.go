@@ -3,11 +3,11 @@ package adopt
 import (
 	"context"
 	"net"
-	"os"
 	"sync"
 	"time"
 
 	"redislab/lab/internal/goredis"
+	"redislab/lab/internal/socket"
 )
 
 // offerTime is how long a background dial waits for the subscriber's next try.
@@ -31,7 +31,7 @@ func (f *masterFinder) dialForSubscriber(ctx context.Context, dial DialFunc) (ne
 		offer = f.startDial(ctx, dial)
 	}
 	if offer == nil {
-		return nil, &net.OpError{Op: "dial", Net: "tcp", Err: os.ErrDeadlineExceeded}
+		return nil, &net.OpError{Op: "dial", Net: "tcp", Err: socket.ErrTimeout}
 	}
 	result := <-offer
 	return result.conn, result.err

@@ -11,6 +11,7 @@ import (
 
 	"redislab/lab/internal/lifetime"
 	"redislab/lab/internal/simtime"
+	"redislab/lab/internal/socket"
 )
 
 // masterFinder stands in front of the part of one client that asks the sentinels.
@@ -21,6 +22,8 @@ type masterFinder struct {
 	turn    chan struct{}         // full while somebody may hold go-redis's lock
 	pace    pace
 	choice  atomic.Pointer[sentinelChoice]
+
+	hasAsked, hasReachedLab atomic.Bool // see missingDialerHook
 
 	backgroundDials atomic.Int32
 	offers          chan (<-chan dialResult) // from background dials that can finish without waiting
@@ -46,7 +49,7 @@ func (f *masterFinder) takeTurn(ctx context.Context) (end func(), err error) {
 			<-f.turn
 		}), nil
 	case <-ctx.Done():
-		return nil, &net.OpError{Op: "dial", Net: "tcp", Err: ctx.Err()}
+		return nil, &net.OpError{Op: "dial", Net: "tcp", Err: socket.DialCause(ctx.Err())}
 	case <-f.network.Closed:
 		return nil, lifetime.ErrClosed
 	}
@@ -62,6 +65,7 @@ func inTurn[T any](ctx context.Context, f *masterFinder, ask func(context.Contex
 		return result, err
 	}
 	defer end()
+	f.hasAsked.Store(true)
 	f.choice.Store(&sentinelChoice{finished: make(chan struct{})})
 	f.tag.Do(ctx, func() { result, err = ask(context.WithValue(ctx, endTurnKey{}, end)) })
 	return result, err

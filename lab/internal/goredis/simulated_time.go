@@ -70,11 +70,7 @@ func WithRepeatableRouting(o *redis.ClusterOptions, nodes Servers) {
 
 // dropsLoopbackIPs reports whether go-redis may remove loopback IPs from the slot map of the option ClusterSlots, as versions before
 // 9.24.1 do. Nodes with IPs of their own then all have the same address.
-func dropsLoopbackIPs() bool {
-	v := make([]int, 3)
-	_, err := fmt.Sscanf(redis.Version(), "%d.%d.%d", &v[0], &v[1], &v[2])
-	return err != nil || slices.Compare(v, []int{9, 24, 1}) < 0
-}
+func dropsLoopbackIPs() bool { return isOlderThan(9, 24, 1) }
 
 // hideIPs makes the addresses in the slot map look like host names, and gives each node's client the real address.
 func hideIPs(o *redis.ClusterOptions) {

@@ -28,7 +28,7 @@ type Dialer int
 const (
 	Harmless    Dialer = iota
 	HoldsMutex         // its other goroutines need the mutex, so the dial must not wait; it tries again soon
-	NeverPauses        // while the master is unreachable, it asks one sentinel after the other
+	MayNotPause        // while the master is unreachable, it asks one sentinel after the other
 )
 
 // CallingDialer recognizes the library that dials by the caller's stack.
@@ -40,7 +40,7 @@ func CallingDialer() Dialer {
 			strings.HasSuffix(function, "/rueidis.(*sentinelClient)._switchTarget"):
 			return HoldsMutex
 		case strings.HasSuffix(function, "/rueidis.(*sentinelClient).refreshRetry"):
-			return NeverPauses
+			return MayNotPause
 		}
 	}
 	return Harmless
@@ -60,6 +60,16 @@ func AsksAllSentinels() bool {
 func ConnectsSubscriber() bool {
 	for function := range callers {
 		if strings.HasSuffix(function, ".(*PubSub).conn") {
+			return true
+		}
+	}
+	return false
+}
+
+// IsInGoRedis reports whether go-redis has called the caller.
+func IsInGoRedis() bool {
+	for function := range callers {
+		if strings.Contains(function, "/go-redis/") {
 			return true
 		}
 	}

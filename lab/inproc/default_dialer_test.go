@@ -1,0 +1,165 @@
+package inproc_test
+
+import (
+	"context"
+	"crypto/tls"
+	"net"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"redislab/lab"
+	"redislab/lab/inproc"
+	"redislab/lab/internal/testkit"
+	"redislab/lab/sweep"
+)
+
+// dialCounter is a hook of the client's own.
+type dialCounter struct{ dials *int }
+
+func (h dialCounter) DialHook(next redis.DialHook) redis.DialHook {
+	return func(ctx context.Context, network, addr string) (net.Conn, error) {
+		*h.dials++
+		return next(ctx, network, addr)
+	}
+}
+
+func (dialCounter) ProcessHook(next redis.ProcessHook) redis.ProcessHook { return next }
+
+func (dialCounter) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.ProcessPipelineHook {
+	return next
+}
+
+func TestAdoptConnectsAClientAndKeepsItsHooksAndTimeout(t *testing.T) {
+	inproc.Simulate(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
+		n, before, after := l.Master(t), 0, 0
+		c := redis.NewClient(&redis.Options{Addr: n.Addr(), DialTimeout: 8 * time.Second})
+		c.AddHook(dialCounter{&before})
+		l.Adopt(c)
+		c.AddHook(dialCounter{&after})
+		testkit.Must(t, c.Ping(t.Context()).Err())
+		testkit.Equal(t, "dials that the hooks have seen", []int{before, after}, []int{1, 1})
+
+		testkit.Must(t, l.Cut(lab.ClientEnd, n.ID()))
+		began := time.Now()
+		_, err := c.Options().Dialer(t.Context(), "tcp", n.Addr())
+		testkit.Match(t, "error", err, "dial tcp …: i/o timeout")
+		testkit.Equal(t, "the dial's time", time.Since(began), 8*time.Second)
+	}, lab.Strict())
+}
+
+func TestAdoptConnectsARingsOldAndNewShards(t *testing.T) {
+	inproc.Simulate(t, lab.OneToOne(), func(t *testing.T, l *lab.Lab) {
+		ring := redis.NewRing(&redis.RingOptions{Addrs: map[string]string{"a": l.MustNode("node-1").Addr()}})
+		l.Adopt(ring)
+		testkit.Must(t, ring.Set(t.Context(), "k", 1, 0).Err())
+		ring.SetAddrs(map[string]string{"b": l.MustNode("node-2").Addr()})
+		testkit.Match(t, "error", ring.Set(t.Context(), "k", 1, 0).Err(), "READONLY …")
+	})
+}
+
+func TestClusterClientWithoutADialerLeavesADeadMaster(t *testing.T) {
+	inproc.Simulate(t, lab.Cluster(3, 1, lab.Set("cluster-node-timeout", "1000")), func(t *testing.T, l *lab.Lab) {
+		c := redis.NewClusterClient(&redis.ClusterOptions{Addrs: []string{l.MustNode("node-1").Addr()}})
+		l.Adopt(c)
+		testkit.Must(t, c.Set(t.Context(), "k", 1, 0).Err())
+		old := l.MasterOf(t, "k")
+		testkit.Must(t, old.Kill())
+		_, err := l.WaitMasterOf(t.Context(), "k", old)
+		testkit.Must(t, err)
+		for began := time.Now(); c.Set(t.Context(), "k", 2, 0).Err() != nil; time.Sleep(100 * time.Millisecond) {
+			if time.Since(began) > 10*time.Second {
+				t.Fatal("the client still dials the dead master")
+			}
+		}
+	})
+}
+
+func TestAdoptedClientUsesItsOwnTLSConfig(t *testing.T) {
+	inproc.Simulate(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
+		ping := func(config *tls.Config) error {
+			c := redis.NewClient(&redis.Options{Addr: l.Master(t).Addr(), TLSConfig: config, MaxRetries: -1})
+			l.Adopt(c)
+			return c.Ping(t.Context()).Err()
+		}
+		right, wrong := l.TLSConfig(), l.TLSConfig()
+		right.ServerName, wrong.ServerName = "", "shop.invalid"
+		testkit.Must(t, ping(right))
+		testkit.Match(t, "with another name", ping(wrong), "tls: failed to verify certificate: …")
+		testkit.Equal(t, "it works without TLS", ping(nil) == nil, false)
+	}, lab.WithTLS())
+}
+
+func TestKeepAliveEndsABlockedReadOfAnAdoptedClient(t *testing.T) {
+	inproc.Simulate(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
+		n := l.Master(t)
+		c := redis.NewClient(&redis.Options{Addr: n.Addr(), MaxRetries: -1})
+		l.Adopt(c)
+		time.AfterFunc(time.Second, func() { testkit.Must(t, n.PowerOff()) })
+		began := time.Now()
+		err := c.BLPop(t.Context(), time.Hour, "jobs").Err()
+		testkit.Equal(t, "error", lab.ErrorKind(err), "closed")
+		testkit.Equal(t, "the wait", time.Since(began), 45*time.Second)
+	})
+}
+
+func TestFailoverClientSaysThatItNeedsTheDialer(t *testing.T) {
+	inproc.Simulate(t, lab.Sentinel(1, 1), func(t *testing.T, l *lab.Lab) {
+		testkit.Must(t, l.MustNode("sentinel-1").Kill())
+		ping := func(dial func(context.Context, string, string) (net.Conn, error)) error {
+			c := redis.NewFailoverClient(&redis.FailoverOptions{
+				MasterName: lab.MyMaster, SentinelAddrs: l.AllSentinelAddrs(), Dialer: dial,
+			})
+			l.Adopt(c)
+			return c.Ping(t.Context()).Err()
+		}
+		testkit.Match(t, "past the lab", ping(refuseLikeTheSystem), `… needs the option Dialer: l.Dialer("client"))`)
+		testkit.Match(t, "through the lab", ping(l.Dialer("client")), "… refused")
+	})
+}
+
+func TestSweepStrikesAClientWithoutADialer(t *testing.T) {
+	var counts []string
+	hasDied := false
+	inproc.Sweep(t, lab.Single(), func(t *testing.T, l *lab.Lab, c *sweep.Case) {
+		rdb := redis.NewClient(&redis.Options{Addr: l.Master(t).Addr()})
+		l.Adopt(rdb)
+		err := c.Run(func(ctx context.Context) error { return rdb.Incr(ctx, "n").Err() })
+		counts = append(counts, l.Master(t).Get("n"))
+		hasDied = hasDied || c.ClientDied() && err != nil
+	})
+	testkit.Equal(t, "a lost reply has counted twice", slices.Contains(counts, "2"), true)
+	testkit.Equal(t, "the client has died", hasDied, true)
+}
+
+func TestReconnectOverASlowLinkIsReported(t *testing.T) {
+	var test *passes
+	inproc.Bubble(t, func(t *testing.T) {
+		test = &passes{failures{TB: t}}
+		l := lab.Run(test, lab.Single(), inproc.Sim())
+		n := l.Master(t)
+		c := redis.NewClient(&redis.Options{Addr: n.Addr()})
+		l.Adopt(c)
+		news := c.Subscribe(t.Context(), "news")
+		defer news.Close()
+		news.Channel()
+		reconnect := func() {
+			testkit.Must(t, n.Kill())
+			testkit.Must(t, n.Restart(t.Context()))
+			time.Sleep(time.Second)
+		}
+		reconnect()
+		testkit.Equal(t, "softenings on a healthy link", len(l.Softenings()), 0)
+		testkit.Must(t, l.Delay(lab.ClientEnd, n.ID(), 50*time.Millisecond))
+		reconnect()
+		testkit.Equal(t, "softened dials", l.SoftenedDials(), 0)
+	})
+	testkit.Match(t, "log", test.text, "the lab has softened a fault. A reconnect over a slow or lossy link …")
+}
+
+// passes keeps the log of a test that passes.
+type passes struct{ failures }
+
+func (*passes) Failed() bool { return false }
