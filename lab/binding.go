@@ -10,7 +10,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"redislab/lab/internal/adopt"
 	"redislab/lab/internal/goredis"
 	"redislab/lab/internal/history"
 	"redislab/lab/internal/lists"
@@ -73,9 +72,7 @@ func (l *Lab) endTest() {
 	t := l.test.TB
 	l.crashes.failTest(t)
 	l.reportSlips(t)
-	if l.SoftenedDials() > 0 && !t.Failed() && !l.inSimulatedSweep() { // a sweep says so in its verdict
-		t.Log("the lab has softened a fault.", adopt.SoftenedDial())
-	}
+	l.logSoftenings(t)
 	if l.backend.Capabilities().RealRedis && l.ctx.Err() == nil {
 		if err := l.CheckEvents(l.ctx); err != nil {
 			warnOnce(t.Name() + ": don't rely on the lab's events: " + err.Error())
