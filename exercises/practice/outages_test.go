@@ -97,7 +97,7 @@ var deployments = []deployment{{
 	tags:     []string{"{b}", "{c}", "{a}"},
 	ours:     func(env shop.Env) redis.UniversalClient { return redis.NewClusterClient(env.ClusterOptions()) },
 	plain: func(env shop.Env) redis.UniversalClient {
-		return redis.NewClusterClient(&redis.ClusterOptions{Addrs: env.Nodes, Dialer: env.Dialer})
+		return redis.NewClusterClient(&redis.ClusterOptions{Addrs: env.Nodes}) // a Dialer would slow its recovery
 	},
 }}
 

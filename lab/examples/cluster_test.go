@@ -2,6 +2,7 @@ package examples_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/redis/go-redis/v9"
 
@@ -10,12 +11,12 @@ import (
 )
 
 func clusterClient(l *lab.Lab) *redis.ClusterClient {
-	options := &redis.ClusterOptions{Dialer: l.Dialer("client")}
+	options := &redis.ClusterOptions{}
 	for _, node := range l.Nodes() {
 		options.Addrs = append(options.Addrs, node.Addr())
 	}
 	rdb := redis.NewClusterClient(options)
-	l.Adopt(rdb) // the lab closes it
+	l.Adopt(rdb) // the lab connects it to the simulated network, and closes it
 	return rdb
 }
 
@@ -48,8 +49,13 @@ func TestReplicaWinsTheElection(t *testing.T) {
 		}
 		t.Logf("%s has replaced %s", master.ID(), old.ID())
 
-		// A new client has the new slot map. The first one has a Dialer, so it would keep dialling the dead master.
-		if got, err := clusterClient(l).Get(ctx, "greeting").Result(); got != "hello" {
+		// The client's first commands still go to the dead master. Their failure makes it reload the slot map.
+		got, err := rdb.Get(ctx, "greeting").Result()
+		for tries := 0; err != nil && tries < 10; tries++ {
+			time.Sleep(100 * time.Millisecond)
+			got, err = rdb.Get(ctx, "greeting").Result()
+		}
+		if got != "hello" {
 			t.Errorf("after the election, GET = %q, %v; want hello", got, err)
 		}
 	}, lab.Strict())

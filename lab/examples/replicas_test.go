@@ -12,8 +12,8 @@ import (
 func TestReplicaServesReadsUntilYouPromoteIt(t *testing.T) {
 	inproc.Simulate(t, lab.OneToMany(2), func(t *testing.T, l *lab.Lab) {
 		ctx, master := t.Context(), l.Master(t)
-		replica := redis.NewClient(&redis.Options{Addr: l.MustNode("node-2").Addr(), Dialer: l.Dialer("client")})
-		l.Adopt(replica) // the lab closes it
+		replica := redis.NewClient(&redis.Options{Addr: l.MustNode("node-2").Addr()})
+		l.Adopt(replica) // the lab connects it to the simulated network, and closes it
 		if err := master.Client().Set(ctx, "greeting", "hello", 0).Err(); err != nil {
 			t.Fatal(err)
 		}

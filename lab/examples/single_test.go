@@ -13,8 +13,8 @@ func TestAppendOnlyFileSurvivesACrash(t *testing.T) {
 	topology := lab.Single().With(lab.Set("appendonly", "yes"), lab.Set("appendfsync", "always"))
 	inproc.Simulate(t, topology, func(t *testing.T, l *lab.Lab) {
 		ctx, node := t.Context(), l.Master(t)
-		rdb := redis.NewClient(&redis.Options{Addr: node.Addr(), Dialer: l.Dialer("client")})
-		l.Adopt(rdb) // the lab closes it
+		rdb := redis.NewClient(&redis.Options{Addr: node.Addr()})
+		l.Adopt(rdb) // the lab connects it to the simulated network, and closes it
 		if err := rdb.Set(ctx, "greeting", "hello", 0).Err(); err != nil {
 			t.Fatal(err)
 		}

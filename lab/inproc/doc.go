@@ -25,9 +25,10 @@
 //
 // Time passes when every goroutine in the bubble is waiting for a timer, a channel or the lab's network. These rules follow:
 //
-//   - Clients must dial through the lab. The lab's own clients do, as do redis.NewClient(n.ClientOptions(lab.ClientEnd)) and clients with
-//     the dialer l.Dialer(lab.ClientEnd). There are no sockets behind the addresses: a client that dials 127.0.0.1:47000 directly leaves
-//     the lab, and finds nothing or an unrelated server. [Explore] and [Replay] hold the real ports.
+//   - Clients must dial through the lab. The lab's own clients do, as do those with the dialer l.Dialer(lab.ClientEnd).
+//     [lab.Lab.Adopt] connects a plain, ring or cluster client of go-redis that has no Dialer. There are no sockets
+//     behind the addresses: a client that dials 127.0.0.1:47000 directly leaves the lab, and finds nothing or an
+//     unrelated server. [Explore] and [Replay] hold the real ports.
 //   - Servers must listen through the lab. An HTTP or gRPC server takes its listener from [lab.Lab.Listen]: httptest.NewServer opens a real
 //     socket, which stops the clock.
 //   - Don't hold a lock while you wait for the network or for time: a goroutine that blocks on a sync.Mutex stops the clock. A test that
@@ -63,6 +64,8 @@
 //   - CLIENT MAINT_NOTIFICATIONS, which no node knows, is refused without a round trip.
 //   - When a PubSub.Channel reconnects, its handshake takes no time. Its dial to a silent node times out at once, and
 //     go-redis repeats it every 100 ms. This also holds for clients that aren't adopted.
+//   - A client with MinIdleConns and no Dialer may dial the real loopback before Adopt can connect it. Dial hooks that
+//     it gets after Adopt don't run, so add them first.
 //
 // These cases still stop the clock, and the test is aborted with the cause:
 //
@@ -200,7 +203,7 @@
 //
 //   - Peers get neither FIN nor RST, and new connections hang even after heal.
 //   - On other systems than Linux, or behind a proxy, connect and TCP keepalive succeed, but nothing answers. Keepalive never
-//     fails with [lab.Lab.Dialer].
+//     fails with [lab.Lab.Dialer]. In simulated time, it does for an adopted client without a Dialer.
 //   - repair and settle also fix a torn append-only file.
 //   - Snapshots and configuration files stay whole, because they are synced before they get their names.
 //

@@ -11,7 +11,7 @@ import (
 // and then once for each command and each fault that fits it. Each case is a sub-test with a lab of its own.
 //
 //	inproc.Sweep(t, lab.Single(), func(t *testing.T, l *lab.Lab, c *sweep.Case) {
-//		rdb := redis.NewClient(&redis.Options{Addr: l.Master(t).Addr(), Dialer: c.Dialer()})
+//		rdb := redis.NewClient(&redis.Options{Addr: l.Master(t).Addr()})
 //		l.Adopt(rdb)
 //		rdb.Set(t.Context(), "points", 100, 0)
 //		err := c.Run(func(ctx context.Context) error { return redeem(ctx, rdb, 30) })

@@ -16,7 +16,7 @@ const (
 // How many dials of a storm run at full speed: enough for a test to see the storm, and few in the many runs of a
 // search or sweep.
 const (
-	maxFastRedials      = 3000
+	maxFastRedials      = 2000
 	maxFastRedialsOfRun = 50
 )
 

@@ -24,7 +24,7 @@ const maxSeeds = 3
 // ordinaryClient returns the code for a client with go-redis's defaults. The lab's own clients don't retry, and so
 // would hide a service's duplicate writes.
 func (w *writer) ordinaryClient() string {
-	const dialer = `, Dialer: l.Dialer("client")`
+	const dialer = `, Dialer: l.Dialer("client")` // Adopt connects the other kinds
 	first, groups := w.topology.Nodes[0], w.topology.Groups()
 	login := ""
 	if first.Password() != "" {
@@ -40,12 +40,12 @@ func (w *writer) ordinaryClient() string {
 			seeds = append(seeds, addrCode(n.ID))
 		}
 		return fmt.Sprintf("redis.NewClusterClient(&redis.ClusterOptions{Addrs: []string{%s}%s})",
-			strings.Join(seeds, ", "), login+dialer)
+			strings.Join(seeds, ", "), login)
 	case len(groups) > 0 && groups[0].Name != "":
 		return fmt.Sprintf("redis.NewFailoverClient(&redis.FailoverOptions{MasterName: %q, SentinelAddrs: %s%s})",
 			groups[0].Name, "l.AllSentinelAddrs()", login+dialer)
 	}
-	return fmt.Sprintf("redis.NewClient(&redis.Options{Addr: %s%s})", addrCode(first.ID), login+dialer)
+	return fmt.Sprintf("redis.NewClient(&redis.Options{Addr: %s%s})", addrCode(first.ID), login)
 }
 
 func addrCode(node string) string { return fmt.Sprintf("l.MustNode(%q).Addr()", node) }
