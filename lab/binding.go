@@ -93,7 +93,9 @@ func (l *Lab) endTest() {
 }
 
 func (l *Lab) closeFor(t testing.TB) {
-	if err := l.Close(); err != nil {
+	if err := l.Close(); isOnlyUnsaved(err) { // a test may fill a disk on purpose
+		t.Log(err)
+	} else if err != nil {
 		t.Error(err)
 	}
 	l.crashes.failTest(t)

@@ -22,7 +22,7 @@ func closeWithLab[C io.Closer](l *Lab, c C) C {
 }
 
 // Close ends every node and leaves nothing behind: no process, port, goroutine or file, except in a folder that was given by the Dir
-// option. It may be called more than once.
+// option. There, it returns an error for each node that can't save its data. It may be called more than once.
 // In a [Strict] lab without a test, it also returns the failures since the last reset.
 func (l *Lab) Close() error {
 	l.explainFailure()
@@ -38,6 +38,11 @@ func (l *Lab) Close() error {
 	slips := l.slipsSinceReset()
 	l.cancel()
 	errs := []error{slips}
+	for _, n := range nodes {
+		if l.KeepsDir() && !n.spec.Sentinel && n.instance() != nil && !n.isRunning() {
+			leaveNote(n, nil)
+		}
+	}
 	isPaused := func(n *Node) bool { return n.State() == StatePaused }
 	if l.KeepsDir() && (len(l.Faults()) > 0 || slices.ContainsFunc(nodes, isPaused)) {
 		// The nodes save before the links heal. Otherwise a replica might still copy a master that has restarted empty.
@@ -58,6 +63,7 @@ func (l *Lab) Close() error {
 	errs = append(errs, l.backend.Close())
 	l.life.Join()
 	l.events.Close()
+	l.folderLocks.Release()
 	if l.isTempDir {
 		if err := files.RemoveAll(l.dir); err != nil {
 			errs = append(errs, say.Errorf("removing the lab's folder: %w", "删除实验环境的目录：%w", err))

@@ -14,7 +14,7 @@ import (
 
 // CopyData gives each node a folder below dir with a copy of its files, except for its log. The snapshot in that copy
 // has what the node has in memory, even if the node is paused. Call it before [Lab.Settle], whose repairs can erase
-// data. A lab of the same topology can start from the copy, with [Dir].
+// data. A lab of the same topology can start from the copy, with [Dir], and serves the keys even if only a replica has them.
 //
 // Nodes outside of this process get SAVE. A paused one runs meanwhile, but is cut off from the other nodes.
 func (l *Lab) CopyData(ctx context.Context, dir string) error {
@@ -29,6 +29,9 @@ func (l *Lab) CopyData(ctx context.Context, dir string) error {
 		}
 		if err := saved.writeFiles(filepath.Join(dir, n.ID()), l.dir, dir); err != nil {
 			return n.copyError(err)
+		}
+		if !n.spec.Sentinel {
+			leaveNoteInCopy(n, filepath.Join(dir, n.ID()), saved.isRunning())
 		}
 	}
 	return nil

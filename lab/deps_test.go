@@ -35,6 +35,7 @@ func importRules() []importRule {
 	wire := []string{"node/resp", "node/event", "node/slot", "node/why", "node/cluster/bus", "node/cert", "node/version", // what any Redis says, names for what it does, and what it is secured with
 		"node/files", "node/syserr", "node/bilingual", "node/product"} // how systems differ, text in two languages, and which programs are ours
 	wire = append(wire, "node/config/confline")                                            // the syntax of any redis.conf
+	wire = append(wire, "node/process")                                                    // locks on files
 	wire = append(wire, "node/sparse")                                                     // a queue of bytes
 	wire = append(wire, "node/cli", "node/clusteradmin", "node/dialog", "node/secure")     // a client that works with any Redis
 	wire = append(wire, "node/check", "node/aof", "node/rdb", "node/listpack", "node/lzf") // checkers for the files of any Redis

@@ -18,6 +18,7 @@ import (
 	"redislab/lab/internal/caller"
 	"redislab/lab/internal/eventlog"
 	"redislab/lab/internal/hostnames"
+	"redislab/lab/internal/keptdir"
 	"redislab/lab/internal/lifetime"
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/orchestrate"
@@ -34,6 +35,7 @@ type Lab struct {
 	backend          Backend
 	dir              string
 	isTempDir        bool // made by Start, so removed by Close
+	folderLocks      keptdir.Locks
 	events           eventlog.Stream
 	ledger           atomic.Pointer[Ledger]
 	poller           *poll.Poller

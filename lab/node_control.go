@@ -24,6 +24,9 @@ func (l *Lab) registerNode(ctx context.Context, s NodeSpec) (*Node, error) {
 	if s.Cluster && !l.backend.Capabilities().Cluster {
 		return nil, say.Errorf("node %s: %w", "%s：%w", s.ID, backend.Lacks(l.backend, CanCluster))
 	}
+	if err := lockFolders(l, s); err != nil {
+		return nil, err
+	}
 	lease, err := l.addresses.Lease(ctx, s)
 	if err != nil {
 		return nil, err
@@ -281,11 +284,8 @@ func (n *Node) notePaused(verb string, state NodeState, event string) {
 	n.lab.publishEvent(n.spec.ID, event, say.Textf("%s %s", "%s %s", n.spec.ID, done), nil)
 }
 
-// saveTimeout is how long a node may take to save its data when a lab with a reused folder closes.
-const saveTimeout = 30 * time.Second
-
 // shutDown ends the node when the lab closes, or when the node is removed. If the lab's folder is kept, a running node saves its data as after
-// SIGTERM. When the lab closes, so does a paused node.
+// SIGTERM. When the lab closes, so does a paused node, and a failed save is a saveError.
 func (n *Node) shutDown() error {
 	n.process.Lock()
 	defer n.process.Unlock()
@@ -293,9 +293,9 @@ func (n *Node) shutDown() error {
 	if err != nil {
 		return nil // it has ended already
 	}
-	hasDataToKeep := n.lab.KeepsDir() && !n.spec.Sentinel
-	if hasDataToKeep && n.State() == StatePaused && n.lab.ctx.Err() != nil && n.resumeAloneLocked() == nil {
-		n.dontWaitForReplicas()
+	keepsData := n.lab.KeepsDir() && !n.spec.Sentinel && n.lab.ctx.Err() != nil
+	if keepsData {
+		return endWithLastSave(n, inst)
 	}
 	saves := n.lab.KeepsDir() && n.State() == StateUp
 	n.process.SetEnded(StateKilled, true)
@@ -304,6 +304,10 @@ func (n *Node) shutDown() error {
 		defer cancel()
 		_ = inst.Stop(ctx) // if it doesn't end, it is killed below
 	}
+	return killInstance(n, inst)
+}
+
+func killInstance(n *Node, inst Instance) error {
 	if err := inst.Kill(); err != nil {
 		return say.Errorf("node %s: %w", "%s：%w", n.spec.ID, err)
 	}

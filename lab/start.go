@@ -29,7 +29,11 @@ type Option func(*Lab)
 // Dir puts the nodes' folders below dir instead of into a temporary folder, and Close leaves them there. Before that, Close lets running
 // and paused nodes save their data as their save points say, while the faults are still in force.
 // Another lab that starts in dir finds the data again, and its masters are those that
-// sentinels or a cluster had chosen.
+// sentinels or a cluster had chosen. It can't start while a running lab uses the folder of one of its nodes.
+//
+// If a start would erase writes that only a replica has, it first copies that node's files to the subfolder before-start.
+// A master that is only behind its replica then starts with the replica's data. An event of the kind
+// [view.EventKeptData] says so.
 func Dir(dir string) Option { return func(l *Lab) { l.dir = dir } }
 
 // WithPassword protects every node that keeps data. Clients need the password there; replicas, sentinels and the lab's own clients have it.
@@ -109,6 +113,9 @@ func (l *Lab) start(ctx context.Context, t Topology) error {
 	if err := l.makeDir(); err != nil {
 		return err
 	}
+	if err := lockFolders(l, t.Nodes...); err != nil {
+		return err
+	}
 	if l.topology.TLS {
 		var err error
 		if l.clientTLS, err = certs.Create(l.dir, append(t.plan().IPsToCertify(), l.certHosts...)); err != nil {
@@ -140,6 +147,9 @@ func (l *Lab) start(ctx context.Context, t Topology) error {
 		return err
 	}
 	if err := l.writeNodesConfs(); err != nil {
+		return err
+	}
+	if err := protectKeptData(l); err != nil {
 		return err
 	}
 	l.seedSentinelKnownNodes()

@@ -11,6 +11,8 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/control"
+	"redislab/lab/say"
+	"redislab/node/resp"
 	"redislab/tui/headless"
 	"redislab/tui/i18n"
 	"redislab/tui/ports"
@@ -130,8 +132,12 @@ func (f *upFlags) run(cmd *cobra.Command, t lab.Topology) (err error) {
 	f.applySpeed(cmd.ErrOrStderr(), l)
 	f.control.Lang, f.control.Secret = lang, os.Getenv(secretVariable)
 	err = f.serve(cmd, l)
-	if closeErr := l.Close(); closeErr != nil {
+	closeErr := l.Close()
+	if closeErr != nil && err == nil {
 		return closeErr
+	}
+	if closeErr != nil { // the command's own status stays
+		printLine(cmd.ErrOrStderr(), "redislab: "+resp.EscapeControls(say.In(lang, closeErr)))
 	}
 	if err == nil && !f.asJSON && !f.asFixture && f.program == nil {
 		fmt.Fprintln(cmd.OutOrStdout(), i18n.UpNodesStopped.In(lang))

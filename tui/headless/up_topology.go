@@ -19,6 +19,8 @@ import (
 	"redislab/lab"
 	"redislab/lab/control"
 	"redislab/lab/say"
+	"redislab/lab/view"
+	"redislab/node/resp"
 	"redislab/tui/container"
 	"redislab/tui/i18n"
 	"redislab/tui/ports"
@@ -61,10 +63,18 @@ type WatchedMaster struct {
 }
 
 // StartTopology starts a topology and waits until it is ready. If that takes long, it tells progress what is missing.
+// It also says there what the start has done with the data in a kept folder.
 func StartTopology(ctx context.Context, progress io.Writer, t lab.Topology, b lab.Backend, lang kit.Lang, opts ...lab.Option) (*lab.Lab, error) {
 	var starting atomic.Pointer[lab.Lab]
-	defer StartProgress(progress, func() string { return startStatus(starting.Load(), len(t.Nodes)).In(lang) })()
+	status := func() string { return startStatus(starting.Load(), len(t.Nodes)).In(lang) }
+	stop := StartProgress(progress, status)
+	defer func() { stop() }()
 	l, err := lab.Start(ctx, t, b, append(opts, starting.Store, lab.HoldFailoversUntilReady())...)
+	if notices := keptDataNotices(starting.Load(), lang); notices != "" { // also if the start fails
+		stop()
+		_, _ = io.WriteString(progress, notices) // the events have them too
+		stop = StartProgress(progress, status)
+	}
 	if err != nil {
 		return nil, StartError(ctx, ports.WithPortAdvice(err))
 	}
@@ -76,6 +86,20 @@ func StartTopology(ctx context.Context, progress io.Writer, t lab.Topology, b la
 		return nil, err
 	}
 	return l, nil
+}
+
+// keptDataNotices returns a line for each thing that a start has done with the data in a kept folder. l may be nil.
+func keptDataNotices(l *lab.Lab, lang kit.Lang) string {
+	if l == nil {
+		return ""
+	}
+	var lines strings.Builder
+	for _, e := range l.Events() {
+		if e.Kind == view.EventKeptData {
+			lines.WriteString("redislab: " + resp.EscapeControls(e.In(lang)) + "\n")
+		}
+	}
+	return lines.String()
 }
 
 // StartError returns the error of a failed start. If ctx has ended, it says that instead: err then only names the call

@@ -41,7 +41,7 @@ type Stored struct {
 // Read returns what a node with this layout would load from its data folder. With an append-only file, that never
 // includes the snapshot, and has no position.
 func (l Layout) Read(folder fs.FS) (Stored, error) {
-	names, err := l.loadedNames(folder)
+	names, err := l.LoadedNames(folder)
 	if err != nil {
 		return Stored{Copy: Unreadable()}, err
 	}
@@ -64,7 +64,8 @@ func (l Layout) Read(folder fs.FS) (Stored, error) {
 	return s, nil
 }
 
-func (l Layout) loadedNames(folder fs.FS) (names []string, err error) {
+// LoadedNames returns the files that a node would load, in their order.
+func (l Layout) LoadedNames(folder fs.FS) (names []string, err error) {
 	if !l.UsesAOF {
 		return nameIfExists(folder, l.Snapshot)
 	}
@@ -120,7 +121,7 @@ func (r Running) hasSkipped(folder fs.FS, snapshot DataFile) bool {
 	if !r.UsesAOF {
 		return false
 	}
-	names, err := r.loadedNames(folder)
+	names, err := r.LoadedNames(folder)
 	if err != nil || len(names) == 0 {
 		return true
 	}

@@ -63,7 +63,7 @@ func (r *CachedReader) Read(folder fs.FS, l Layout) *Copy {
 }
 
 func (r *CachedReader) isUpToDate(folder fs.FS) bool {
-	names, err := r.layout.loadedNames(folder)
+	names, err := r.layout.LoadedNames(folder)
 	if err != nil || len(names) != len(r.stored.Files) {
 		return false
 	}

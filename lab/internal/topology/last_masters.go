@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"redislab/lab/backend"
-	"redislab/lab/netfault"
+	"redislab/lab/internal/lists"
 	"redislab/lab/view"
 	"redislab/node/config/confline"
 )
@@ -15,16 +15,17 @@ import (
 // WithLastMasters returns the topology with the masters that the sentinels had chosen when the previous lab with these files ended. If the lab began
 // with the original masters again, their older data would replace everything that was written since the failover.
 func (t Plan) WithLastMasters(configFile func(backend.NodeSpec) string) Plan {
-	byAddr, chosen := map[string]string{}, map[string]sentinelMasterChoice{} // IDs of nodes by addrKey, and the latest choice by the name of a watched master
+	var servers []oldServer
+	chosen := map[string]sentinelMasterChoice{} // the latest choice by the name of a watched master
 	for _, s := range t.Nodes {
 		text, err := os.ReadFile(configFile(s))
 		if err != nil {
 			continue // the node is new in this folder
 		}
-		addr, choices := parseOldConfig(string(text))
-		byAddr[addr] = s.ID
-		byAddr[view.HostName(s.ID)] = s.ID
-		for name, c := range choices {
+		if !s.Sentinel {
+			servers = append(servers, parseOldServer(s.ID, string(text)))
+		}
+		for name, c := range parseChoices(string(text)) {
 			if c.epoch >= chosen[name].epoch { // some sentinels may not have heard of the last failover
 				chosen[name] = c
 			}
@@ -32,7 +33,7 @@ func (t Plan) WithLastMasters(configFile func(backend.NodeSpec) string) Plan {
 	}
 	for _, s := range t.Nodes {
 		for _, w := range s.Watches {
-			if master := byAddr[chosen[w.Name].addr]; master != "" && master != w.Master {
+			if master := chosen[w.Name].find(servers); master != "" && master != w.Master {
 				t.replaceMaster(w.Master, master)
 			}
 		}
@@ -40,39 +41,67 @@ func (t Plan) WithLastMasters(configFile func(backend.NodeSpec) string) Plan {
 	return t
 }
 
-// sentinelMasterChoice is the node that a sentinel considers the master, and the epoch of that choice.
+// sentinelMasterChoice is the address that a sentinel considers the master's, and the epoch of that choice.
 type sentinelMasterChoice struct {
-	addr  string // see addrKey
-	epoch int
+	host, port string
+	epoch      int
 }
 
-// parseOldConfig reads a node's configuration file. It returns the node's addrKey and, for a sentinel, the masters it has chosen, by name.
-func parseOldConfig(text string) (addr string, choices map[string]sentinelMasterChoice) {
-	var host, port string
-	choices = map[string]sentinelMasterChoice{}
+// parseChoices returns the masters in a sentinel's configuration file, by name.
+func parseChoices(text string) map[string]sentinelMasterChoice {
+	choices := map[string]sentinelMasterChoice{}
 	for line := range confline.All(text) {
 		f := line.Fields()
-		switch {
-		case len(f) == 2 && f[0] == "port":
-			port = f[1]
-		case len(f) == 2 && f[0] == "bind":
-			host = f[1]
-		case len(f) > 4 && f[1] == "monitor":
-			choices[f[2]] = sentinelMasterChoice{addrKey(f[3], f[4]), choices[f[2]].epoch}
-		case len(f) == 4 && f[1] == "config-epoch":
-			epoch, _ := strconv.Atoi(f[3]) // it is a number
-			choices[f[2]] = sentinelMasterChoice{choices[f[2]].addr, epoch}
+		if len(f) < 4 || f[0] != "sentinel" {
+			continue
 		}
+		c := choices[f[2]]
+		switch {
+		case len(f) > 4 && f[1] == "monitor":
+			c.host, c.port = f[3], f[4]
+		case f[1] == "config-epoch":
+			c.epoch, _ = strconv.Atoi(f[3]) // it is a number
+		default:
+			continue
+		}
+		choices[f[2]] = c
 	}
-	return addrKey(host, port), choices
+	return choices
 }
 
-// addrKey returns the part of an address that tells a node from the others: its own IP or name if it has one, otherwise its port.
-func addrKey(host, port string) string {
-	if netfault.InPool(host) || strings.HasSuffix(host, view.HostName("")) {
-		return host
+// find returns the ID of the only server with the chosen address, or "". The host counts only if the port doesn't
+// decide, since a node has several names, and may have changed its IP.
+func (c sentinelMasterChoice) find(servers []oldServer) string {
+	found := lists.Filter(servers, func(s oldServer) bool { return slices.Contains(s.ports, c.port) })
+	if len(found) > 1 {
+		found = lists.Filter(found, func(s oldServer) bool { return slices.Contains(s.hosts, c.host) })
 	}
-	return port
+	if len(found) != 1 {
+		return ""
+	}
+	return found[0].id
+}
+
+// oldServer is where a data node could be reached in the previous lab.
+type oldServer struct {
+	id           string
+	hosts, ports []string
+}
+
+// parseOldServer reads a data node's configuration file. An announced port hides those on which the node listened.
+func parseOldServer(id, text string) oldServer {
+	args := map[string][]string{}
+	for line := range confline.All(text) {
+		if f := line.Fields(); len(f) > 1 {
+			args[strings.Replace(f[0], "slave-", "replica-", 1)] = f[1:]
+		}
+	}
+	s := oldServer{id: id, ports: args["replica-announce-port"]}
+	if len(s.ports) == 0 || s.ports[0] == "0" {
+		s.ports = slices.Concat(args["port"], args["tls-port"])
+	}
+	s.hosts = slices.Concat(args["bind"], args["replica-announce-ip"], []string{view.HostName(id)})
+	return s
 }
 
 // replaceMaster changes t so that master, a replica of old, is the master of the other nodes.

@@ -1,0 +1,100 @@
+package lab
+
+import (
+	"cmp"
+	"context"
+	"regexp"
+	"slices"
+	"time"
+
+	"redislab/lab/internal/lists"
+	"redislab/lab/say"
+)
+
+// saveTimeout is how long a node may take to save its data when a lab with a reused folder closes.
+const saveTimeout = 30 * time.Second
+
+// saveError says that a node couldn't save its data when its lab closed.
+type saveError struct{ error }
+
+func (e saveError) Unwrap() error { return e.error }
+
+// In implements say's translation of errors.
+func (e saveError) In(lang say.Lang) string { return say.In(lang, e.error) }
+
+// endWithLastSave ends a data node in a kept folder, and returns a saveError unless the node has saved as its settings
+// say. The caller locks n.process.
+func endWithLastSave(n *Node, inst Instance) error {
+	if n.State() == StatePaused {
+		if err := n.resumeAloneLocked(); err != nil {
+			n.process.SetEnded(StateKilled, true)
+			return cmp.Or(killInstance(n, inst), newSaveError(n, err))
+		}
+		n.dontWaitForReplicas()
+	}
+	words := askLastWords(n)
+	n.process.SetEnded(StateKilled, true)
+	saveErr := stopUnlessRefused(n, inst)
+	if err := killInstance(n, inst); err != nil {
+		return err
+	}
+	leaveNote(n, words)
+	switch {
+	case saveErr != nil:
+		return newSaveError(n, saveErr)
+	case words.cantAppend():
+		return newSaveError(n, say.Errorf("it can't write its append-only file", "它无法写入 AOF"))
+	}
+	return nil
+}
+
+func newSaveError(n *Node, reason error) error {
+	return saveError{say.Errorf("%s couldn't save its data, and may have lost its latest writes: %w; see %s",
+		"%s 未能保存数据，最近的写入可能已丢失：%w；请查看 %s", n.ID(), reason, n.LogFile())}
+}
+
+var refusedShutdown = regexp.MustCompile(`Errors? trying to (save the DB|shut down)`)
+
+// stopUnlessRefused is Instance.Stop, but watches the log. That is the only place where a server says that it can't
+// save, and that it ignores the SIGTERM or ends without its data.
+func stopUnlessRefused(n *Node, inst Instance) error {
+	const logInterval = 250 * time.Millisecond
+	ctx, cancel := context.WithTimeout(context.Background(), saveTimeout)
+	defer cancel()
+	earlier := lastRefusal(n)
+	stopped := make(chan error, 1)
+	go func() { stopped <- inst.Stop(ctx) }()
+	ticker := time.NewTicker(logInterval)
+	defer ticker.Stop()
+	for {
+		select {
+		case err := <-stopped:
+			if lastRefusal(n) != earlier {
+				return say.Errorf("it can't write its snapshot", "它无法写入快照")
+			}
+			return err
+		case <-ticker.C:
+			if lastRefusal(n) != earlier {
+				cancel()
+			}
+		}
+	}
+}
+
+// lastRefusal returns the line of the log, with its time, or "".
+func lastRefusal(n *Node) string {
+	return lists.Last(lists.Filter(n.Logs(), refusedShutdown.MatchString))
+}
+
+// isOnlyUnsaved reports whether all that has gone wrong in Close is that nodes couldn't save.
+func isOnlyUnsaved(err error) bool {
+	switch e := err.(type) {
+	case saveError:
+		return true
+	case interface{ Unwrap() []error }:
+		return !slices.ContainsFunc(e.Unwrap(), func(part error) bool { return !isOnlyUnsaved(part) })
+	case interface{ Unwrap() error }:
+		return isOnlyUnsaved(e.Unwrap())
+	}
+	return false
+}
