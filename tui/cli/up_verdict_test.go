@@ -95,3 +95,23 @@ func TestUpRepairsATemporaryLabOnlyIfStrict(t *testing.T) {
 		}
 	}
 }
+
+func TestUpSaysWhatBefallsKeptData(t *testing.T) {
+	dir := t.TempDir()
+	for _, c := range []struct {
+		script, want string
+		status       int
+	}{
+		{writeAndKillMaster, "", exitOK},
+		{"redislab ctl @master get order:1", filepath.Join("kept", "before-start") + "\ntea\n", exitOK},
+		{"redislab ctl fill-disk node-1", "node-1 couldn't save its data", exitFailed},
+		{"redislab ctl fill-disk node-2; exit 7", "node-2 couldn't save its data", 7},
+	} {
+		cmd := shellInLab(t, "up one-to-one --dir kept", c.script)
+		cmd.Dir = dir
+		status, out, errOut := runProgram(t, cmd)
+		if status != c.status || !strings.Contains(errOut+out, c.want) {
+			t.Errorf("%s: status %d:\n%s%s\nwant %d and %q", c.script, status, errOut, out, c.status, c.want)
+		}
+	}
+}
