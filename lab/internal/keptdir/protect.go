@@ -50,7 +50,7 @@ func Protect(dir string, nodes []Node) ([]Notice, error) {
 		if r.kind == masterIsBehind {
 			if err := r.master.replaceData(r.node); err != nil {
 				return nil, say.Errorf("giving %s the data of %s: %w; their earlier files are in %s",
-					"把 %[2]s 的数据交给 %[1]s：%[3]w；它们原来的文件在 %[4]s", r.master.ID, r.node.ID, err, backup)
+					"让 %s 改用 %s 的数据：%w；它们原来的文件在 %s", r.master.ID, r.node.ID, err, backup)
 			}
 		}
 		notices = append(notices, Notice{r.node.ID, r.describe(backup)})
