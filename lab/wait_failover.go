@@ -86,7 +86,8 @@ func (l *Lab) noteMastersUnless(err error) error {
 //
 // A go-redis client that is already in use may ask the old master for up to a minute more, and these commands fail.
 // It reloads its slot map when a node redirects it, when you call its ReloadState, or after its
-// ClusterStateReloadInterval. Since 9.24, a client without a Dialer also does so when it can't connect to a node.
+// ClusterStateReloadInterval. Since 9.24, a client without a Dialer also does so when it can't connect to a node,
+// until PoolSize connections have failed.
 func (l *Lab) WaitMasterOf(ctx context.Context, key string, before *Node) (*Node, error) {
 	if !l.Topology().isCluster() {
 		return nil, errNoCluster

@@ -82,6 +82,18 @@ func TestWrongFixesFail(t *testing.T) {
 	}
 }
 
+// Such a client would have another name than the exercise's faults aim at.
+func TestClientWithoutTheDialerStaysUnconnected(t *testing.T) {
+	testset.All.Only(t)
+	const withSpare = `spare := redis.NewClient(&redis.Options{Addr: env.Master})
+	before := fmt.Sprintf("%p", spare.Options().Dialer)
+	env.CloseAtExit(spare)
+	if fmt.Sprintf("%p", spare.Options().Dialer) != before { panic("the lab has connected it") }
+	return &Shelf`
+	ex := practice.Exercises()[1]
+	checkVerdicts(t, "sim", []attempt{right("spare client", solution, "return &Shelf", withSpare).apply(t, ex)})
+}
+
 func TestRightFixesPass(t *testing.T) {
 	testset.Release.Only(t)
 	for _, round := range rounds(t, rightFixes) {

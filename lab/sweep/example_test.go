@@ -16,7 +16,7 @@ import (
 func Example() {
 	_ = func(t *testing.T) { // func TestRedeem(t *testing.T)
 		inproc.Sweep(t, lab.Single(), func(t *testing.T, l *lab.Lab, c *sweep.Case) {
-			rdb := redis.NewClient(&redis.Options{Addr: l.Master(t).Addr(), Dialer: c.Dialer()})
+			rdb := redis.NewClient(&redis.Options{Addr: l.Master(t).Addr()})
 			l.Adopt(rdb)
 			if err := rdb.Set(t.Context(), "points", 100, 0).Err(); err != nil {
 				t.Fatal(err)

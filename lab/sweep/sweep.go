@@ -2,7 +2,7 @@
 // the options from this package:
 //
 //	inproc.Sweep(t, lab.Single(), func(t *testing.T, l *lab.Lab, c *sweep.Case) {
-//		rdb := redis.NewClient(&redis.Options{Addr: l.Master(t).Addr(), Dialer: c.Dialer()})
+//		rdb := redis.NewClient(&redis.Options{Addr: l.Master(t).Addr()})
 //		l.Adopt(rdb)
 //		c.Run(func(ctx context.Context) error { return rdb.Incr(ctx, "visits").Err() })
 //		if l.Master(t).Get("visits") == "2" {
