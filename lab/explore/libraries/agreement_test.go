@@ -17,7 +17,6 @@ import (
 	"github.com/redis/go-redis/v9"
 	"github.com/redis/rueidis"
 
-	"redislab/exercises/practice/shop"
 	"redislab/lab"
 	"redislab/lab/inproc"
 	"redislab/lab/proc"
@@ -99,23 +98,30 @@ func openDefaultGoRedis(_ *testing.T, l *lab.Lab) writeFunc {
 	return adoptAsWriter(l, redis.NewUniversalClient(o))
 }
 
+// openOurGoRedis uses the options of exercises/PRACTICE.md.
 func openOurGoRedis(_ *testing.T, l *lab.Lab) writeFunc {
-	env := shop.Env{MasterName: lab.MyMaster, Sentinels: firstSentinel(l), Nodes: nodeAddrs(l)}
-	if env.Dialer = new(net.Dialer).DialContext; isSimulated(l) {
-		env.Dialer = l.Dialer(lab.ClientEnd)
+	o := &redis.UniversalOptions{
+		Addrs: nodeAddrs(l), ContextTimeoutEnabled: true, ReadTimeout: time.Second, DialerRetries: 1,
 	}
-	switch {
-	case len(env.Sentinels) > 0:
-		return adoptAsWriter(l, redis.NewFailoverClient(env.SentinelOptions()))
-	case len(env.Nodes) > 1:
-		env.Dialer = nil
-		return adoptAsWriter(l, redis.NewClusterClient(env.ClusterOptions()))
+	if len(l.Sentinels()) == 0 && len(o.Addrs) > 1 {
+		cluster := o.Cluster()
+		cluster.DialTimeout, cluster.ClusterStateReloadInterval = time.Second, time.Second
+		return adoptAsWriter(l, redis.NewClusterClient(cluster))
 	}
-	o := env.SentinelOptions()
-	return adoptAsWriter(l, redis.NewClient(&redis.Options{
-		Addr: env.Nodes[0], Dialer: o.Dialer, DialerRetries: o.DialerRetries, ReadTimeout: o.ReadTimeout,
-		MaxRetries: o.MaxRetries, ContextTimeoutEnabled: o.ContextTimeoutEnabled,
-	}))
+	dial := new(net.Dialer).DialContext
+	if isSimulated(l) {
+		dial = l.Dialer(lab.ClientEnd)
+	}
+	o.MaxRetries = -1
+	o.Dialer = func(ctx context.Context, network, addr string) (net.Conn, error) {
+		ctx, cancel := context.WithTimeout(ctx, time.Second)
+		defer cancel()
+		return dial(ctx, network, addr)
+	}
+	if len(l.Sentinels()) > 0 {
+		o.Addrs, o.MasterName = firstSentinel(l), lab.MyMaster
+	}
+	return adoptAsWriter(l, redis.NewUniversalClient(o))
 }
 
 func openDefaultRueidis(t *testing.T, l *lab.Lab) writeFunc {

@@ -2,9 +2,10 @@ package adopt
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/redis/go-redis/v9"
+
+	"redislab/lab/say"
 )
 
 // missingDialerHook explains the errors of a failover client that dials past the lab. go-redis keeps such a client's
@@ -25,8 +26,8 @@ func (h missingDialerHook) explain(err error) error {
 	if err == nil || !h.finder.hasAsked.Load() || h.finder.hasReachedLab.Load() {
 		return err
 	}
-	return fmt.Errorf("%w (in simulated time, a failover client needs the option Dialer: %s)",
-		err, h.finder.network.DialerName)
+	return say.Errorf("%w (in simulated time, a failover client needs the option Dialer: %s)",
+		"%w（在模拟时间中，故障转移客户端需要设置 Dialer: %s）", err, h.finder.network.DialerName)
 }
 
 func (h missingDialerHook) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
