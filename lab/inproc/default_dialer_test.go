@@ -159,6 +159,23 @@ func TestReconnectOverASlowLinkIsReported(t *testing.T) {
 	testkit.Match(t, "log", test.text, "the lab has softened a fault. A reconnect over a slow or lossy link …")
 }
 
+func TestSweepNamesASkippedDelay(t *testing.T) {
+	r := inproc.Sweep(t, lab.Single(), func(t *testing.T, l *lab.Lab, c *sweep.Case) {
+		n := l.Master(t)
+		rdb := redis.NewClient(&redis.Options{Addr: n.Addr()})
+		l.Adopt(rdb)
+		_ = c.Run(func(ctx context.Context) error { return rdb.Set(ctx, "k", 1, 0).Err() })
+		news := rdb.Subscribe(t.Context(), "news")
+		defer news.Close()
+		news.Channel()
+		testkit.Must(t, l.Delay(sweep.ClientName, n.ID(), 50*time.Millisecond))
+		testkit.Must(t, n.Kill())
+		time.Sleep(time.Second)
+	}, sweep.Only(sweep.LoseReply))
+	testkit.Match(t, "report", r, "survived 1 case…softened a fault. A reconnect over a slow or lossy link …")
+	testkit.Equal(t, "cases with softened dials", len(r.Softened), 0)
+}
+
 // passes keeps the log of a test that passes.
 type passes struct{ failures }
 

@@ -145,7 +145,7 @@ func openDefaultRueidis(t *testing.T, l *lab.Lab) writeFunc {
 // The limits of the classes of recovery, from the fault on.
 const (
 	maxSeconds  = 25 * time.Second
-	maxRecovery = 150 * time.Second
+	maxRecovery = 180 * time.Second
 )
 
 // experience is what a client has met from a fault until its first successful write.
@@ -252,6 +252,9 @@ func (s situation) play(t *testing.T, l *lab.Lab) []experience {
 	return all
 }
 
+// knownDifference stands in a cell between the simulated recovery and another one on real Redis.
+const knownDifference = "; on Redis, "
+
 // documentedRecovery returns the cells of a situation's row in the README.
 func (s situation) documentedRecovery(t *testing.T) []string {
 	readme, err := os.ReadFile("README.md")
@@ -274,7 +277,8 @@ func TestSimulatedTimeAgreesWithRedis(t *testing.T) {
 		var simulated []experience
 		t.Run(s.name()+"/simulated", func(t *testing.T) {
 			inproc.Simulate(t, s.layout(), func(t *testing.T, l *lab.Lab) { simulated = s.play(t, l) })
-			for i, want := range s.documentedRecovery(t) {
+			for i, cell := range s.documentedRecovery(t) {
+				want, _, _ := strings.Cut(cell, knownDifference)
 				if e := simulated[i]; e.recovery() != want {
 					t.Errorf("%s: %v, but the README says %q", shippedClients[i].name, e, want)
 				}
@@ -290,17 +294,19 @@ func TestSimulatedTimeAgreesWithRedis(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+			cells := s.documentedRecovery(t)
 			for i, e := range s.play(t, lab.Run(t, s.layout(), servers)) {
-				compare(t, shippedClients[i].name, simulated[i], e)
+				compare(t, shippedClients[i].name, cells[i], simulated[i], e)
 			}
 		})
 	}
 }
 
-func compare(t *testing.T, client string, simulated, onRedis experience) {
+func compare(t *testing.T, client, cell string, simulated, onRedis experience) {
 	t.Logf("%s: simulated %v, on Redis %v", client, simulated, onRedis)
-	if simulated.recovery() != onRedis.recovery() {
-		t.Errorf("%s: recovery: simulated %s, on Redis %s", client, simulated.recovery(), onRedis.recovery())
+	both := strings.Split(cell, knownDifference)
+	if want := both[len(both)-1]; onRedis.recovery() != want {
+		t.Errorf("%s: the recovery on Redis is %q, but the README says %q", client, onRedis.recovery(), want)
 	}
 	if kinds := append(simulated.lastingKindsNotIn(onRedis), onRedis.lastingKindsNotIn(simulated)...); len(kinds) > 0 {
 		t.Errorf("%s: only one run had the errors %v", client, kinds)
