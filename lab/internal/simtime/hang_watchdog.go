@@ -253,7 +253,8 @@ func (a advice) brokenSimulationRule(state, frames string) string {
 	isLock := strings.HasPrefix(state, "sync.") || strings.HasPrefix(state, "semacquire")
 	isSystem := strings.HasPrefix(state, "IO wait") || strings.HasPrefix(state, "syscall")
 	switch first := firstCaller(frames); {
-	case isLock && strings.Contains(first, "/go-redis/") && (strings.Contains(first, "(*PubSub)") || strings.Contains(first, "(*channel)")):
+	case isLock && strings.Contains(first, "/go-redis/") &&
+		(strings.Contains(first, "(*PubSub)") || strings.Contains(first, "(*channel)")):
 		return "go-redis holds a subscriber's lock while it connects, and the node or a sentinel doesn't answer at once.\n" +
 			"  Receive with PubSub.Channel on an adopted client, and change subscriptions only while the node answers."
 	case isLock && strings.HasSuffix(first, "(*sentinelFailover).Close"):
