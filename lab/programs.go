@@ -59,6 +59,15 @@ func ProgramWords(line string) []string {
 	return append([]string{calls[0].Program}, calls[0].Args...)
 }
 
+// CheckBraces returns an error if bash would get other words from the braces of a program line than [Lab.Exec] does.
+// Exec expands a range such as 70{01..06}, and takes other braces, such as {a,b}, as part of a word.
+func CheckBraces(line string) error {
+	if !IsProgramLine(line) {
+		return nil
+	}
+	return cmdline.CheckBraces(line)
+}
+
 // CutGrep splits a command for Redis at its first unquoted "| grep", "| head" or "| tail". filter returns the
 // lines of a reply that these select. It is nil if the line has none.
 func CutGrep(line string) (command string, filter func(reply string) string, err error) {

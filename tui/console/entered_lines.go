@@ -173,6 +173,10 @@ func (m Model) echo(line string, to addressedLine) transcript.Command {
 
 // startLine runs a line in the background.
 func (m Model) startLine(line addressedLine) (Model, tea.Cmd) {
+	if err := lab.CheckBraces(line.text); err != nil {
+		m.log.Reply("(error) " + say.In(m.lang, err))
+		return m, nil
+	}
 	at, c := line.at, command{keepsPrompt: line.isNamed, followRedirects: m.followRedirects}
 	to, cli, isPlainCLI := m.parseRedisCLI(at, line.text)
 	isForLab := m.targets[at].Line != nil || m.isForLab(line.text)

@@ -2,6 +2,7 @@ package console
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"redislab/exercises/kit"
@@ -54,5 +55,22 @@ func TestGateHoldsALineAndAllLaterOnes(t *testing.T) {
 	want := []string{"GET a", "kill node-2", "GET b", "GET c"}
 	if got := echoedCommands(m); !slices.Equal(got, want) {
 		t.Errorf("ran %q, want %q", got, want)
+	}
+}
+
+func TestShellLinesWithOtherBracesAreRefused(t *testing.T) {
+	for line, isRefused := range map[string]bool{
+		"redis-cli -p 7001 del {a,b}":      true,
+		"@lab cat node-{1,2}/redis.conf":   true,
+		"$ redis-cli del key:{1..100000}":  true,
+		"redis-cli -p 7001 del '{a,b}'":    false,
+		"redis-cli -p 7001 del 70{01..03}": false,
+		"DEL {a,b}":                        false,
+	} {
+		m := submitLine(t, testModel(fakeNode{}), line)
+		if out := strings.Join(m.outputLines(), "\n"); strings.Contains(out, "as bash does") != isRefused {
+			t.Errorf("%s: refused = %t, want %t:\n%s", line, !isRefused, isRefused, out)
+		}
+		m.Close()
 	}
 }

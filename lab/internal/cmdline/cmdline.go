@@ -7,7 +7,6 @@ import (
 	"path"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"redislab/lab/say"
@@ -28,16 +27,12 @@ func Programs() []string {
 	return []string{"redis-cli", "redis-server", "redis-sentinel", "redis-check-aof", "redis-check-rdb", "cat", "ls", "echo", "printf"}
 }
 
-const (
-	maxLoopRuns   = 100
-	maxRangeWords = 16384 // that the ranges of one line yield: a word for each slot
-)
+const maxLoopRuns = 100
 
 var (
 	promptPattern = regexp.MustCompile(`^\s*(?:(?:[\w.-]+@[\w.-]+: ?[^\s$#]*|\[[\w.-]+@[^\]]*\])[$#]\s*|[$#%]\s+)?`)
 	startPattern  = regexp.MustCompile(`^(\S*/\S+|redis-\S+|cat|ls|printf|for|sudo|cd|cp|mv|rm|mkdir|vim?|nano|ps|netstat|ss|sed|less|head|pkill|killall|systemctl|grep|tail|(ba)?sh)(\s|$)`)
 	loopPattern   = regexp.MustCompile(`^for\s+(\w+)\s+in\s+([\w{}.\s-]+);\s*do\s+(.*?)[;&]\s*done\s*(#.*)?$`)
-	rangePattern  = regexp.MustCompile(`^([^'"\\]*?)\{(\d{1,5})\.\.(\d{1,5})\}([^'"\\]*)$`)
 	partPattern   = regexp.MustCompile(dollarQuoted + `|'[^']*'|"(?:\\.|[^"\\$\x60])*"|\\.|[^\s\pZ'"\\|&;<>()$\x60]+`)
 	tokenPattern  = regexp.MustCompile(`#.*|(?:` + partPattern.String() + `)+|>>|&&|\|\||[^\s\pZ]`)
 	plainPattern  = regexp.MustCompile(`^[\w./:,=@{}+-]+$`)
@@ -60,21 +55,23 @@ func Is(line string) bool {
 }
 
 // Parse returns the calls of a line: one, or one for each round of a for loop.
-func Parse(line string) (calls []Call, err error) {
+func Parse(line string) (calls []Call, err error) { return parse(line, new(rangeExpander)) }
+
+func parse(line string, ranges *rangeExpander) (calls []Call, err error) {
 	line = strings.TrimSpace(promptPattern.ReplaceAllString(line, ""))
 	loop := loopPattern.FindStringSubmatch(line)
 	if loop == nil && strings.HasPrefix(line, "for ") {
 		return nil, say.Errorf("write a loop as: for i in {1..3}; do COMMAND; done", "循环请写成：for i in {1..3}; do 命令; done")
 	}
-	ranges := new(rangeExpander)
 	if loop == nil {
 		c, err := parseCall(line, ranges)
 		return []Call{c}, err
 	}
-	values, err := new(rangeExpander).expand(strings.Fields(loop[2]))
+	values, err := ranges.expand(strings.Fields(loop[2]))
 	if err != nil {
 		return nil, err
 	}
+	ranges.words = 0 // the loop has a limit of its own
 	if len(values) > maxLoopRuns {
 		return nil, say.Errorf("a loop can run at most %d times here", "这里的循环最多执行 %d 次", maxLoopRuns)
 	}
@@ -87,37 +84,6 @@ func Parse(line string) (calls []Call, err error) {
 		calls = append(calls, c)
 	}
 	return calls, nil
-}
-
-// rangeExpander expands the ranges of one line.
-type rangeExpander struct{ words int } // that ranges have yielded so far
-
-// expand turns each unquoted word with a range, such as 700{1..3}, into one word for each number.
-func (e *rangeExpander) expand(words []string) (out []string, err error) {
-	for _, word := range words {
-		found := rangePattern.FindStringSubmatch(word)
-		if found == nil {
-			out = append(out, word)
-			continue
-		}
-		first, _ := strconv.Atoi(found[2]) // the pattern takes only digits
-		last, _ := strconv.Atoi(found[3])
-		if last < first {
-			return nil, say.Errorf("a range must count upwards here: {%d..%d}", "这里的范围必须从小到大：{%d..%d}", last, first)
-		}
-		e.words += last - first + 1
-		if e.words > maxRangeWords {
-			return nil, say.Errorf("the ranges of one line can yield at most %d words: split the line",
-				"一行中的范围最多展开成 %d 个词：请分成几行", maxRangeWords)
-		}
-		if (last-first+1)*(len(found[1])+len(found[4])) > maxLineBytes {
-			return nil, say.Errorf("this word is too long for so large a range", "这个词太长，不能配这么大的范围")
-		}
-		for i := first; i <= last; i++ {
-			out = append(out, found[1]+strconv.Itoa(i)+found[4])
-		}
-	}
-	return out, nil
 }
 
 func errNotAShell(what string) error {
@@ -157,6 +123,7 @@ func parseCall(line string, ranges *rangeExpander) (c Call, err error) {
 		tokens = tokens[:n-1]
 	}
 	if n := len(tokens); n > 2 && tokens[n-2][0] == '>' {
+		ranges.noteLeftBraces(tokens[n-1], tokens[n-1])
 		c.Redirect, c.File, tokens = tokens[n-2], unquote(tokens[n-1]), tokens[:n-2]
 	}
 	if tokens, err = ranges.expand(tokens); err != nil {
@@ -261,7 +228,7 @@ func (c Call) String() string {
 }
 
 func quote(word string) string {
-	if plainPattern.MatchString(word) && !rangePattern.MatchString(word) {
+	if plainPattern.MatchString(word) && !bashExpands(word) {
 		return word
 	}
 	if hasControls(word) || strings.Contains(word, "\n") {
