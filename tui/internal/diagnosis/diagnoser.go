@@ -24,6 +24,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"testing"
 	"time"
 
 	"redislab/lab"
@@ -51,6 +52,7 @@ type Diagnoser struct {
 	changedAt time.Time
 	stirredAt time.Time // when the signature or the hints last changed
 	judgedAt  time.Time
+	isProgram bool // a test wants the program's way with panics
 }
 
 type finding struct {
@@ -61,10 +63,15 @@ type finding struct {
 // Diagnose returns the causes that have settled, each root cause before its symptoms. Present trouble comes first, then
 // losses and other events, and then risks. v is a recent view of the lab. commands counts what the learner has typed,
 // since a command may change something that no view and no log shows.
-func (d *Diagnoser) Diagnose(ctx context.Context, l *lab.Lab, v lab.View, commands int64) []Cause {
+//
+// A panic must not end a learner's lab, so it becomes the last cause. In a test, Diagnose panics.
+func (d *Diagnoser) Diagnose(ctx context.Context, l *lab.Lab, v lab.View, commands int64) (causes []Cause) {
+	if d.isProgram || !testing.Testing() {
+		defer d.containPanic(&causes)
+	}
 	resets, isResetting := l.Resets()
 	if resets != d.resets || isResetting {
-		*d = Diagnoser{resets: resets}
+		*d = Diagnoser{resets: resets, isProgram: d.isProgram}
 		return nil // the view may be from before
 	}
 	now := l.Clock().Now()
@@ -85,15 +92,15 @@ func (d *Diagnoser) Diagnose(ctx context.Context, l *lab.Lab, v lab.View, comman
 	}
 	if isStirred || d.isDue(now) {
 		k := d.look(ctx, l)
-		causes := k.causes()
+		found := k.causes()
 		if again, _ := l.Resets(); again != resets || ctx.Err() != nil {
 			return nil
 		}
 		k.inform(&d.adviser)
 		d.passwords, d.hints, d.judgedAt = k.passwords, hints, now
-		d.take(causes, now, isRepeat)
+		d.take(found, now, isRepeat)
 	}
-	causes := d.shown()
+	causes = d.shown()
 	d.advise(l, causes) // by the newest view, even for a cause that lingers
 	return causes
 }

@@ -1,0 +1,4 @@
+package diagnosis
+
+// AsInProgram makes d treat a panic as it does outside tests.
+func (d *Diagnoser) AsInProgram() { d.isProgram = true }
