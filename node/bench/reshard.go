@@ -77,6 +77,9 @@ func reshardPipelines() []int { return []int{10, 100} }
 
 // reshard moves a thousand slots from the first master to the second one, and returns the keys moved per second.
 func (c *testCluster) reshard(ctx context.Context, pipeline int) (float64, error) {
+	if err := c.awaitAgreement(ctx); err != nil { // the last reshard's news may still be on its way
+		return 0, err
+	}
 	from, to := c.nodes[0], c.nodes[1]
 	var ids [2]string
 	for i, s := range c.nodes {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -86,7 +87,7 @@ func nodesConf(places []nodePorts, shares []int, me int) string {
 	return b.String()
 }
 
-// awaitReady returns when all nodes consider the cluster up, and the replicas are in sync.
+// awaitReady returns when all nodes consider the cluster up and agree on its slots, and the replicas are in sync.
 func (c *testCluster) awaitReady(ctx context.Context) error {
 	for i, s := range c.nodes {
 		err := s.await(ctx, "the cluster is up", func(l *serverConn) (bool, error) {
@@ -100,7 +101,43 @@ func (c *testCluster) awaitReady(ctx context.Context) error {
 			return err
 		}
 	}
-	return nil
+	return c.awaitAgreement(ctx)
+}
+
+// awaitAgreement returns when all nodes name the same owner for each slot. Until then, redis-cli refuses to reshard.
+func (c *testCluster) awaitAgreement(ctx context.Context) error {
+	links, err := dialAll(ctx, c.nodes)
+	if err != nil {
+		return err
+	}
+	defer closeAll(links)
+	return c.nodes[0].await(ctx, "the nodes agree", func(*serverConn) (bool, error) { return agreeOnSlots(links) })
+}
+
+// agreeOnSlots reports whether all nodes have the same slot map, and no open slot.
+func agreeOnSlots(links []*serverConn) (bool, error) {
+	maps := map[string]bool{}
+	for _, l := range links {
+		text, err := l.do("CLUSTER", "NODES")
+		if err != nil || strings.Contains(text, "[") {
+			return false, err
+		}
+		maps[slotOwners(text)] = true
+	}
+	return len(maps) == 1, nil
+}
+
+// slotOwners reduces a reply to CLUSTER NODES to the IDs and their slots, in a fixed order.
+func slotOwners(clusterNodes string) string {
+	const firstSlotField = 8
+	var owners []string
+	for line := range strings.Lines(clusterNodes) {
+		if fields := strings.Fields(line); len(fields) > firstSlotField {
+			owners = append(owners, fields[0]+" "+strings.Join(fields[firstSlotField:], " "))
+		}
+	}
+	slices.Sort(owners)
+	return strings.Join(owners, "\n")
 }
 
 func (c *testCluster) kill() { killAll(c.nodes) }
