@@ -3,15 +3,12 @@ package lab
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"os"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
 
 	"redislab/lab/internal/adopt"
-	"redislab/lab/internal/goredis"
 	"redislab/lab/internal/history"
 	"redislab/lab/internal/lists"
 )
@@ -23,10 +20,10 @@ import (
 // The test fails if it discards an error about an unknown command or node, or ignores the error of a fault's method.
 // [Strict] adds further checks.
 //
-// If the test fails, its log shows the lab's last events, the end of each node's log, and what go-redis logged.
+// If the test fails, its log shows the lab's last events, and the end of each node's log.
 // In simulated time, it shows a short story instead: the faults, and the clients' commands with their results.
 // After a mistake in calling the lab, it leaves out the healthy nodes. REDISLAB_LOGS=1 adds the rest.
-// While a test has a lab, go-redis does not log to standard error.
+// In real time, Bind leaves go-redis's logger alone. In simulated time, it replaces that logger as [Run] does.
 //
 // If a node panics, only that node ends, as if it were killed, and the test fails with the node's report.
 // After DEBUG SEGFAULT and the like, which ask for a crash, the test continues.
@@ -40,7 +37,11 @@ func (l *Lab) Bind(t testing.TB) {
 		t.Cleanup(func() { l.closeFor(t) })
 		return
 	}
-	l.bind(t, func() {})
+	test := newBoundTest(t)
+	if l.inBubble() { // only go-redis's log shows a forgotten dialer
+		test.clientLog = l.captureClientLog()
+	}
+	l.bind(test, func() {})
 }
 
 // boundTest is the test that a lab answers to.
@@ -53,11 +54,16 @@ type boundTest struct {
 	isExplained      atomic.Bool // the log has the lab's report
 }
 
+// newBoundTest leaves go-redis's logger alone.
+func newBoundTest(t testing.TB) *boundTest {
+	return &boundTest{TB: t, isSearch: history.Of(t).IsWatched(), clientLog: func() []string { return nil }}
+}
+
 // bind implements Bind. The story begins when awaitReady has returned.
-func (l *Lab) bind(t testing.TB, awaitReady func()) {
+func (l *Lab) bind(test *boundTest, awaitReady func()) {
+	t := test.TB
 	t.Helper()
-	addrs := slices.Collect(maps.Keys(l.addresses.NodeIDs()))
-	l.test = &boundTest{TB: t, isSearch: history.Of(t).IsWatched(), clientLog: goredis.CaptureLog(addrs)}
+	l.test = test
 	l.life.SetTest(t)
 	if history.Of(t) == nil { // a search has bound its own lab
 		l.Ledger().History().Bind(t)

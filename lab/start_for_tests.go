@@ -2,10 +2,12 @@ package lab
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"testing"
 	"time"
 
+	"redislab/lab/internal/goredis"
 	"redislab/lab/internal/lifetime"
 )
 
@@ -18,6 +20,9 @@ const startTimeout = 2 * time.Minute
 //	l := lab.Run(t, lab.OneToMany(2), inproc.New(), lab.Strict())
 //
 // Package inproc has the same function with its backend already chosen: inproc.Run(t, lab.OneToMany(2), lab.Strict()).
+//
+// Run also puts go-redis's log into the report of a failed test. For that, the first Run of a process replaces
+// go-redis's logger. To keep your own, call redis.SetLogger after Run, or use [Start] and [Lab.Bind].
 func Run(t testing.TB, topology Topology, b Backend, opts ...Option) *Lab {
 	t.Helper()
 	isRealTime := b != nil && !b.Capabilities().SimulatedTime
@@ -32,7 +37,9 @@ func Run(t testing.TB, topology Topology, b Backend, opts ...Option) *Lab {
 	if err != nil {
 		t.Fatal(err)
 	}
-	l.bind(t, func() {
+	test := newBoundTest(t)
+	test.clientLog = l.captureClientLog()
+	l.bind(test, func() {
 		t.Helper()
 		if isRealTime {
 			l.life.LogSlowWait(t)
@@ -44,4 +51,9 @@ func Run(t testing.TB, topology Topology, b Backend, opts ...Option) *Lab {
 		}
 	})
 	return l
+}
+
+// captureClientLog keeps what go-redis logs, until stop returns it. It replaces the logger of the whole process.
+func (l *Lab) captureClientLog() (stop func() []string) {
+	return goredis.CaptureLog(slices.Collect(maps.Keys(l.addresses.NodeIDs())))
 }
