@@ -14,6 +14,7 @@ import (
 	"redislab/lab/evidence"
 	"redislab/lab/inproc"
 	"redislab/lab/twin"
+	"redislab/lab/view"
 	"redislab/tui/state"
 )
 
@@ -66,7 +67,7 @@ func TestReleasedProgressOpens(t *testing.T) {
 // TestReleasedStepsExist checks that every step that a learner may have passed still exists, perhaps in a merged lesson: the progress stores names.
 func TestReleasedStepsExist(t *testing.T) {
 	var text []byte
-	for _, release := range []string{"", "-ac3955e3", "-b63409f4", "-e507c643", "-bbb95666", "-9ca480dd"} {
+	for _, release := range []string{"", "-ac3955e3", "-b63409f4", "-e507c643", "-bbb95666", "-9ca480dd", "-0853f9d9"} {
 		steps, err := os.ReadFile("testdata/released/steps" + release + ".txt")
 		if err != nil {
 			t.Fatal(err)
@@ -189,7 +190,7 @@ func TestReleasedEvidenceOpens(t *testing.T) {
 	}
 }
 
-// TestReleasedLabsOpen starts kept labs. In two of them, a replica had become the master.
+// TestReleasedLabsOpen starts kept labs. In four of them, a replica had become the master. All had ended in good order.
 func TestReleasedLabsOpen(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -201,6 +202,8 @@ func TestReleasedLabsOpen(t *testing.T) {
 		{"valkey-9.1", "single speaks=valkey-9.1", "node-1", nil},
 		{"sentinel", "sentinel:3,2 down-after-milliseconds=1000 failover-timeout=5000", "node-2", map[string][]string{"newest": {"1"}}},
 		{"cluster", "cluster:3,1 cluster-node-timeout=2000", "node-4", map[string][]string{"key:6": {"6"}}},
+		{"sentinel-0853f9d9", "sentinel:3,2 appendonly=yes", "node-3", map[string][]string{"first": {"1"}, "newest": {"1"}}},
+		{"cluster-0853f9d9", "cluster:3,1 cluster-node-timeout=2000", "node-4", map[string][]string{"a": {"2"}}},
 	} {
 		t.Run(c.folder, func(t *testing.T) {
 			t.Parallel()
@@ -213,7 +216,16 @@ func TestReleasedLabsOpen(t *testing.T) {
 			if role, err := master.Role(t.Context()); role != lab.Master {
 				t.Fatalf("%s is a %s, %v, want %v", c.master, role, err, lab.Master)
 			}
-			if c.folder != "cluster" {
+			if copies, _ := filepath.Glob(filepath.Join(l.Dir(), "before-*")); copies != nil {
+				t.Errorf("the start has made the copies %v, want none", copies)
+			}
+			for _, e := range l.Events() {
+				if e.Kind == view.EventKeptData {
+					t.Errorf("the start says %q, want nothing", e.Text)
+				}
+			}
+			hasEveryType := c.folder != "cluster" && !strings.HasSuffix(c.folder, "0853f9d9")
+			if hasEveryType {
 				for key, value := range map[string][]string{
 					"text": {"née 数"}, "list": {"a", "b", "c"}, "ints": {"1", "2", "3"}, "hash": {"f", "v", "g", "w"}, "zset": {"a", "1.5", "b", "2"},
 				} {
