@@ -41,6 +41,7 @@ func pageExamples() []pageExample {
 		{page: "REFERENCE.md", name: "Java", mark: "GenericContainer<>(", whyNot: noTestcontainers},
 		{page: "REFERENCE.md", name: "Node", mark: "await new GenericContainer(", whyNot: noTestcontainers},
 		{page: "TESTS.md", name: "cluster", mark: "docker.RunCluster(", run: runClusterExample},
+		{page: "TESTS.md", name: "shared", mark: "func TestMain(", run: runSharedExample},
 		{page: "TESTS.md", name: "service", mark: `"my-service"`, run: runServiceExample},
 		{page: "HOSTS.md", name: "swarm", mark: "docker stack deploy", run: runSwarmExample},
 		{page: "kubernetes/README.md", name: "kubectl", mark: "kubectl apply", whyNot: "it needs a Kubernetes cluster; make manifests checks the files"},
@@ -151,13 +152,50 @@ func runImageExample(t *testing.T, block string) {
 	}
 }
 
-// runFailoverExample runs a whole test file, without the reaper, whose image may be missing.
 func runFailoverExample(t *testing.T, block string) {
+	runTestFile(t, block, "TestFailoverInContainers")
+}
+
+// sharedExampleFile is a user's file around the example with TestMain. Its tests come after one that kills the master.
+const sharedExampleFile = `package shop
+
+import (
+	"context"
+	"log"
+	"testing"
+
+	"redislab/docker"
+	"redislab/lab"
+)
+
+%s
+
+func TestSuite(t *testing.T) {
+	for range 2 {
+		t.Run("borrower", func(t *testing.T) {
+			shared.Lend(t)
+			master := shared.Master(t)
+			if master.ID() != "node-1" || len(master.Keys()) > 0 {
+				t.Errorf("the master is %%s with the keys %%v, want node-1 without any", master.ID(), master.Keys())
+			}
+			master.Set("order", "tea")
+			master.Pause()
+		})
+	}
+}
+`
+
+func runSharedExample(t *testing.T, block string) {
+	runTestFile(t, fmt.Sprintf(sharedExampleFile, block), "TestSuite")
+}
+
+// runTestFile runs a whole test file, without the reaper, whose image may be missing.
+func runTestFile(t *testing.T, block, test string) {
 	program := compileStatic(t, "test", "-c", "-vet=off", writeTestFile(t, "containers_test.go", block))
 	cmd := exec.CommandContext(t.Context(), program, "-test.v")
 	cmd.Env = append(os.Environ(), "TESTCONTAINERS_RYUK_DISABLED=true")
 	out, err := cmd.CombinedOutput()
-	if err != nil || !strings.Contains(string(out), "--- PASS: TestFailoverInContainers") {
+	if err != nil || !strings.Contains(string(out), "--- PASS: "+test) {
 		t.Fatalf("%v\n%s", err, out)
 	}
 }

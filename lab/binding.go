@@ -15,7 +15,7 @@ import (
 
 // Bind ties a lab from [Start] to a test, and closes the lab when that test ends. Call it before you use the lab.
 // [Run], packages inproc and sweep, miniredis.RunT and docker.CleanupContainer all do that for you.
-// A lab answers only to the first test that it is bound to.
+// A lab answers only to the first test that it is bound to. To share a lab between tests, use [Lab.Lend].
 //
 // The test fails if it discards an error about an unknown command or node, or ignores the error of a fault's method.
 // [Strict] adds further checks.
@@ -39,7 +39,7 @@ func (l *Lab) Bind(t testing.TB) {
 	}
 	test := newBoundTest(t)
 	if l.inBubble() { // only go-redis's log shows a forgotten dialer
-		test.clientLog = l.captureClientLog()
+		test.captureClientLog(l)
 	}
 	l.bind(test, func() {})
 }
@@ -48,7 +48,9 @@ func (l *Lab) Bind(t testing.TB) {
 type boundTest struct {
 	testing.TB
 	isSearch  bool
+	hasLogger bool            // the lab has replaced go-redis's logger
 	clientLog func() []string // ends the capture of go-redis's log, and returns its lines
+	firstSeq  uint64          // earlier events are those of other tests
 
 	beganWithMistake atomic.Bool // the first failure was a mistake in calling the lab
 	isExplained      atomic.Bool // the log has the lab's report
@@ -76,7 +78,12 @@ func (l *Lab) bind(test *boundTest, awaitReady func()) {
 
 // endTest gives the test the lab's verdict, and closes the lab.
 func (l *Lab) endTest() {
-	t := l.test.TB
+	l.giveVerdict(l.test)
+	l.closeFor(l.test.TB)
+}
+
+// giveVerdict fails a test for its slips and for crashed nodes, and explains a failure.
+func (l *Lab) giveVerdict(t *boundTest) {
 	l.crashes.failTest(t)
 	l.reportSlips(t)
 	if l.SoftenedDials() > 0 && !t.Failed() && !l.inSimulatedSweep() { // a sweep says so in its verdict
@@ -88,14 +95,13 @@ func (l *Lab) endTest() {
 		}
 	}
 	l.explainFailure()
-	l.test.clientLog()
+	t.clientLog()
 	note := l.Overload().Note(!t.Failed()).En
 	if note != "" && t.Failed() {
 		t.Log(note)
 	} else if note != "" {
 		warnOnce(t.Name() + ": " + note)
 	}
-	l.closeFor(t)
 }
 
 func (l *Lab) closeFor(t testing.TB) {
@@ -110,22 +116,28 @@ func (l *Lab) closeFor(t testing.TB) {
 // explainFailure logs the lab's report once, if its test has failed. A test that closes the lab itself needs the report
 // then, while the logs still exist.
 func (l *Lab) explainFailure() {
-	if l.test != nil && l.test.Failed() && !l.test.isExplained.Swap(true) {
-		l.logFailure(l.test.TB, l.test.clientLog(), l.test.isSearch)
+	t := l.currentTest()
+	if t == nil || !t.Failed() || t.isExplained.Swap(true) {
+		return
+	}
+	hasFailedBySubtest := t == l.test && l.faults.tests.hasFailedLoan.Load() // that has its own report
+	if !hasFailedBySubtest {
+		l.logFailure(t.TB, t.clientLog(), t.isSearch)
 	}
 }
 
 // noteMistake records that the test is about to fail for the way in which it has called the lab.
 func (l *Lab) noteMistake() {
-	if l.test != nil && !l.test.Failed() {
-		l.test.beganWithMistake.Store(true)
+	t := l.currentTest()
+	if t != nil && !t.Failed() {
+		t.beganWithMistake.Store(true)
 	}
 }
 
 // hasFailedByMistake also counts an unknown name in the test's last call, whose error the test has reported itself.
 func (l *Lab) hasFailedByMistake() bool {
 	last := lists.Last(l.FaultRecordSinceReset())
-	return l.test.beganWithMistake.Load() || errors.As(last.Refusal, new(unknownNameError))
+	return l.currentTest().beganWithMistake.Load() || errors.As(last.Refusal, new(unknownNameError))
 }
 
 // printedWarnings has the warnings that this process has printed. A hundred tests on one server need only one.

@@ -101,7 +101,9 @@ func (l *Lab) lastEvents(v View) string {
 			n.Sentinel = &SentinelView{MyID: l.clusterOrSentinelID(n.ID)}
 		}
 	}
-	return section("the lab's last events", summarizeEvents(l.Events(), v))
+	firstSeq := l.currentTest().firstSeq
+	events := lists.Filter(l.Events(), func(e Event) bool { return e.Seq >= firstSeq })
+	return section("the lab's last events", summarizeEvents(events, v))
 }
 
 func (n *Node) lastLogLines() string {

@@ -84,12 +84,13 @@ func (l *Lab) runRecordingEffect(ctx context.Context, c Command, line string) (s
 }
 
 // answersForSlips reports whether anybody will hear of a slip in Go code. If not, the lab needn't look for one.
-func (l *Lab) answersForSlips() bool { return l.test != nil || l.faults.isStrict }
+func (l *Lab) answersForSlips() bool { return l.currentTest() != nil || l.faults.isStrict }
 
 // faultState is the lab's record of faults, and how a test answers for it.
 type faultState struct {
 	log      faultlog.Log
 	isStrict bool
+	tests    testTurns
 }
 
 // whenIgnored says for which calls a discarded error fails a test that is not strict.
@@ -120,10 +121,11 @@ func (l *Lab) record(f faultlog.Fault, when whenIgnored, err error) error {
 	at, use := call.Statement()
 	isUnknown := errors.As(err, new(unknownNameError))
 	failsNow := use == caller.Ignored && when != failsIfUnknown || use.IsDiscarded() && isUnknown
-	if failsNow && l.test != nil && l.ctx.Err() == nil {
-		l.test.Helper()
+	test := l.currentTest()
+	if failsNow && test != nil && l.ctx.Err() == nil {
+		test.Helper()
 		l.noteMistake()
-		l.test.Error(at + ": " + err.Error())
+		test.Error(at + ": " + err.Error())
 	} else {
 		f.IsUnnoticed = use.IsDiscarded()
 	}
@@ -136,8 +138,9 @@ func (l *Lab) record(f faultlog.Fault, when whenIgnored, err error) error {
 
 // warnOfRefusal prints a refusal that the test may or may not have checked.
 func (l *Lab) warnOfRefusal(at string, f faultlog.Fault) {
-	if l.test != nil {
-		at = l.test.Name() + ": " + at
+	test := l.currentTest()
+	if test != nil {
+		at = test.Name() + ": " + at
 	}
 	text := fmt.Sprintf("%s: %q was refused: %s (without the source, the lab can't tell whether that error is checked)",
 		at, f.Line, f.Refusal)

@@ -104,8 +104,9 @@ func (l *Lab) MustNode(id string) *Node {
 	if n != nil {
 		return n
 	}
-	if l.test != nil {
-		l.test.Helper()
+	test := l.currentTest()
+	if test != nil {
+		test.Helper()
 	}
 	l.noteMistake()
 	l.failTest(fmt.Sprintf("the lab has no node %q: it has %s", id, strings.Join(l.nodeIDs(), ", ")))
@@ -114,11 +115,12 @@ func (l *Lab) MustNode(id string) *Node {
 
 // failTest ends the lab's test, and names the line that called the lab. Without a test, it panics.
 func (l *Lab) failTest(text string) {
-	if l.test == nil {
+	test := l.currentTest()
+	if test == nil {
 		panic(text)
 	}
-	l.test.Helper()
-	l.test.Fatal(caller.Find().Position() + ": " + text)
+	test.Helper()
+	test.Fatal(caller.Find().Position() + ": " + text)
 }
 
 func (l *Lab) nodeIDs() []string { return lists.Map(l.Nodes(), (*Node).ID) }

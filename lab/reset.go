@@ -15,6 +15,7 @@ import (
 // Reset returns the lab to its start, for the next test: all nodes start again with their first addresses, roles and settings
 // and without data. Faults and loads end, and [Lab.Ledger] returns a new ledger. Events, logs and the clock's speed stay. Reset returns when
 // the lab is ready. It refuses to delete data in a folder that was given by [Dir].
+// After [Lab.Close], it returns [ErrClosed].
 //
 // It undoes the commands new-node and remove-node, but keeps the nodes of [Lab.AddNode]. If those don't fit the
 // nodes' first roles, it refuses before it deletes anything.
@@ -23,6 +24,9 @@ import (
 //
 // In a [Strict] lab without a test, Reset also returns the failures since the last reset.
 func (l *Lab) Reset(ctx context.Context) error {
+	if l.ctx.Err() != nil {
+		return ErrClosed
+	}
 	if l.KeepsDir() {
 		err := say.Errorf("reset would delete the data that is kept in %s: start the lab without a folder of its own",
 			"reset 会删除保存在 %s 中的数据：请在启动时不指定目录", l.dir)

@@ -38,7 +38,7 @@ func Run(t testing.TB, topology Topology, b Backend, opts ...Option) *Lab {
 		t.Fatal(err)
 	}
 	test := newBoundTest(t)
-	test.clientLog = l.captureClientLog()
+	test.captureClientLog(l)
 	l.bind(test, func() {
 		t.Helper()
 		if isRealTime {
@@ -53,7 +53,8 @@ func Run(t testing.TB, topology Topology, b Backend, opts ...Option) *Lab {
 	return l
 }
 
-// captureClientLog keeps what go-redis logs, until stop returns it. It replaces the logger of the whole process.
-func (l *Lab) captureClientLog() (stop func() []string) {
-	return goredis.CaptureLog(slices.Collect(maps.Keys(l.addresses.NodeIDs())))
+// captureClientLog keeps what go-redis logs for the test's report. It replaces the logger of the whole process.
+func (t *boundTest) captureClientLog(l *Lab) {
+	t.hasLogger = true
+	t.clientLog = goredis.CaptureLog(slices.Collect(maps.Keys(l.addresses.NodeIDs())))
 }

@@ -73,9 +73,9 @@ func problemsIn(record []FaultEntry, matches func(FaultEntry) bool) (all []strin
 	return all
 }
 
-// reportSlips fails a strict test for its slips, and logs those of another test.
+// reportSlips fails a strict test for its slips, and logs those of another test. It reports each slip only once.
 func (l *Lab) reportSlips(t testing.TB) {
-	record := l.FaultRecord()
+	record := l.faults.log.EntriesSince(l.faults.tests.takeUnjudged(l.faults.log.End()), l.faultLayout())
 	for _, r := range l.typedLines.refused() {
 		if !slices.ContainsFunc(record, func(e FaultEntry) bool { return e.ScenarioLine == r.Number && e.IsSlip() }) {
 			t.Log("a node refused the scenario's " + r.String())
@@ -104,8 +104,9 @@ func isOnlyWarning(e FaultEntry) bool { return e.OnlyWarns && e.Problem.En != ""
 
 // slipsSinceReset returns the failures of a strict lab that has no test.
 func (l *Lab) slipsSinceReset() error {
-	if !l.faults.isStrict || l.test != nil {
+	if !l.faults.isStrict || l.currentTest() != nil {
 		return nil
 	}
-	return errors.Join(lists.Map(l.slips(l.FaultRecordSinceReset()), errors.New)...)
+	slips := append(l.faults.tests.takeSlips(), l.slips(l.FaultRecordSinceReset())...)
+	return errors.Join(lists.Map(slips, errors.New)...)
 }

@@ -71,6 +71,13 @@ func (l *Log) EntriesSinceReset(layout Layout) []Entry {
 	return l.entries(l.lastReset, layout)
 }
 
+// EntriesSince is like Entries, but begins at a mark.
+func (l *Log) EntriesSince(first Mark, layout Layout) []Entry {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.entries(first, layout)
+}
+
 func (l *Log) entries(since Mark, layout Layout) []Entry {
 	items := l.items[since:]
 	hasStruck := map[*item]bool{}

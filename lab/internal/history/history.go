@@ -104,11 +104,13 @@ func (h *History) Bind(t testing.TB) {
 	t.Cleanup(func() { byTest.Delete(t.Name()) })
 }
 
-// Of returns the history that is bound to a test or to a test above it; nil if there is none.
+// Of returns the history that is bound to a test, or to the nearest test above it; nil if there is none.
 func Of(t testing.TB) (found *History) {
-	for name, h := range byTest.Range {
-		if strings.HasPrefix(t.Name()+"/", name.(string)+"/") {
-			found = h.(*History)
+	longest := -1
+	for key, h := range byTest.Range {
+		name := key.(string)
+		if strings.HasPrefix(t.Name()+"/", name+"/") && len(name) > longest {
+			found, longest = h.(*History), len(name)
 		}
 	}
 	return found

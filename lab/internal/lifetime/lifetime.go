@@ -35,13 +35,15 @@ type Backend interface {
 type Scope struct {
 	Overload overload.Meter
 
-	ctx               context.Context
-	backend           Backend
-	goroutines        sync.WaitGroup
-	test, waitingTest testing.TB // nil for none
+	ctx         context.Context
+	backend     Backend
+	goroutines  sync.WaitGroup
+	waitingTest testing.TB // nil for none
 
 	mu      sync.Mutex
-	closers []io.Closer
+	test    testing.TB // nil for none
+	end     Mark
+	closers []markedCloser
 	tasks   []*backgroundTask
 }
 
@@ -49,7 +51,11 @@ type Scope struct {
 func New(ctx context.Context, b Backend) *Scope { return &Scope{ctx: ctx, backend: b} }
 
 // SetTest makes waits end before the deadline of t.
-func (s *Scope) SetTest(t testing.TB) { s.test = t }
+func (s *Scope) SetTest(t testing.TB) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.test = t
+}
 
 // LogSlowWait makes the next slow wait tell t what is missing; nil for nobody.
 func (s *Scope) LogSlowWait(t testing.TB) { s.waitingTest = t }
@@ -84,14 +90,14 @@ func (s *Scope) AddCloser(c io.Closer) {
 	if s.ctx.Err() != nil {
 		_ = c.Close() // commands on it report that it is closed
 	} else {
-		s.closers = append(s.closers, c)
+		s.closers = append(s.closers, markedCloser{c, s.end})
 	}
 }
 
 // CloseEarly closes and forgets c, whose connections have ended with their node.
 func (s *Scope) CloseEarly(c io.Closer) {
 	s.mu.Lock()
-	s.closers = slices.DeleteFunc(slices.Clone(s.closers), func(o io.Closer) bool { return o == c })
+	s.closers = slices.DeleteFunc(slices.Clone(s.closers), func(o markedCloser) bool { return o.Closer == c })
 	s.mu.Unlock()
 	_ = c.Close() // it is dead anyway
 }
@@ -209,10 +215,13 @@ func (s *Scope) pollInterval(waited time.Duration) time.Duration {
 
 // waitTimeout returns how long a wait may take if its context has no deadline.
 func (s *Scope) waitTimeout() time.Duration {
-	if s.test == nil || s.backend.Capabilities().SimulatedTime {
+	s.mu.Lock()
+	test := s.test
+	s.mu.Unlock()
+	if test == nil || s.backend.Capabilities().SimulatedTime {
 		return defaultWaitTimeout
 	}
-	return LimitToDeadline(s.test, defaultWaitTimeout)
+	return LimitToDeadline(test, defaultWaitTimeout)
 }
 
 // LimitToDeadline returns limit, or less if the test ends before: it must still be able to report why it failed.
@@ -233,8 +242,10 @@ func LimitToDeadline(test testing.TB, limit time.Duration) time.Duration {
 const TimerOffset = 137 * time.Microsecond
 
 type backgroundTask struct {
-	done chan struct{}
-	err  error // set before done is closed
+	mark   Mark
+	cancel context.CancelFunc
+	done   chan struct{}
+	err    error // set before done is closed
 }
 
 // inBackgroundKey marks the context of a background task.
@@ -242,14 +253,16 @@ type inBackgroundKey struct{}
 
 // StartTask runs f beside the test.
 func (s *Scope) StartTask(f func(ctx context.Context) error) {
-	t := &backgroundTask{done: make(chan struct{})}
+	ctx, cancel := context.WithCancel(context.WithValue(s.ctx, inBackgroundKey{}, true))
 	s.mu.Lock()
+	t := &backgroundTask{mark: s.end, cancel: cancel, done: make(chan struct{})}
 	// WaitForTasks may be reading the old slice.
 	s.tasks = append(slices.DeleteFunc(slices.Clone(s.tasks), (*backgroundTask).hasSucceeded), t)
 	s.mu.Unlock()
 	s.Go(func() {
 		defer close(t.done)
-		t.err = f(context.WithValue(s.ctx, inBackgroundKey{}, true))
+		defer cancel()
+		t.err = f(ctx)
 	})
 }
 
