@@ -218,12 +218,13 @@ module: ## test the module that other projects add, with the oldest versions tha
 	@.ci/harness/check $(TESTFLAGS)
 	cd lab/miniredis/compare && $(GO) test -vet=off $(TESTFLAGS) .
 
-# What that module has besides the lab. Only the command line sets it.
+# What that module has besides the lab, and its path if that isn't redislab. Only the command line sets them.
 WITH =
-EXPORT = .ci/harness/export $(addprefix --with ,$(WITH))
+MODULE =
+EXPORT = .ci/harness/export $(addprefix --with ,$(WITH)) $(if $(MODULE),--module '$(MODULE)')
 
-export: ## write that module to a new folder: make export DIR=../shop/third_party/redislab (WITH=docker adds containers)
+export: ## write that module to a new folder: make export DIR=PATH (WITH=docker adds containers; MODULE= renames it)
 	@$(EXPORT) "$(or $(DIR),$(error name a new folder: make export DIR=PATH))"
 
-release: ## tag that module, so that git can deliver it: make release VERSION=v0.3.0 (WITH=docker)
+release: ## tag that module, for go get: make release VERSION=v0.3.0 MODULE=git.example.com/tools/redislab.git (WITH=docker)
 	@$(EXPORT) --tag $(VERSION)
