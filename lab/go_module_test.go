@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -58,65 +59,144 @@ func requiredVersion(t *testing.T, file, module string) []int {
 	return v
 }
 
+// shopModule is a user's module on the git server: a program, a library, and an internal package that a test imports.
+const shopModule = "git.example.com/team/shop.git"
+
+func shopFiles() map[string]string {
+	return map[string]string{
+		"go.mod":                "module " + shopModule + "\n\ngo 1.25\n",
+		"main.go":               "package main\n\nfunc main() {}\n",
+		"cart/cart.go":          "package cart\n",
+		"internal/keys/keys.go": "package keys\n",
+		"redistest/own_test.go": "package redistest\n\nimport _ \"" + shopModule + "/internal/keys\"\n",
+	}
+}
+
 // TestUseItFromYourModule runs the README's code blocks about modules as they are written. They get a clone of their own, and
 // a folder stands in for the git server.
 func TestUseItFromYourModule(t *testing.T) {
-	for _, program := range []string{"git", "bash", "make"} {
-		testset.Peer(t, program)
+	blocks := codeBlocks(t, "README.md", "Use it from your module")
+	if len(blocks) != 3 {
+		t.Fatalf("%d code blocks, want a test, the steps, and the line for CI", len(blocks))
 	}
-	blocks := slices.Concat(codeBlocks(t, "README.md", "Use it from your module"),
-		codeBlocks(t, "TESTS.md", "Share one release between modules"))
-	if len(blocks) != 5 {
-		t.Fatalf("%d code blocks, want a test, the steps with a copy, a release, a local URL, and the steps with that release", len(blocks))
+	test, steps, inCI := blocks[0], blocks[1], blocks[2]
+	u, files := newFreshCloneUser(t), shopFiles()
+	files["redistest/failover_test.go"] = test
+	shop := u.newFolder("shop", files)
+	u.wantTestsPass(shop, steps)
+	u.wantTestsPass(shop, inCI)
+	if got := u.run(shop, "cat go.mod; test ! -e go.sum"); got != files["go.mod"] {
+		t.Errorf("the guide has changed the user's go.mod to:\n%s", got)
 	}
-	test, withCopy, release, localURL, withRelease := blocks[0], blocks[1], blocks[2], blocks[3], blocks[4]
+	u.checkLabIn(filepath.Join(shop, "redistest"), "redislab")
+	followGuide(t, u, filepath.Join(shop, "redistest"))
+	checkShopStillShips(u, shop)
+}
+
+// checkShopStillShips publishes the shop, and runs the three commands that a replace line in its go.mod would break.
+func checkShopStillShips(u *freshCloneUser, shop string) {
+	u.useOwnModuleCache()
+	u.env = append(u.env, "GOPRIVATE=git.example.com", "GOBIN="+filepath.Join(u.home, "bin"))
+	u.run(shop, `git init -q; git add -A
+		git -c user.name=Test -c user.email=test@example.com -c gc.auto=0 commit -qm "add tests"
+		git tag v1.0.0
+		git clone -q --bare . "$WORK/server/team/shop.git"`)
+	u.run(u.home, "mkdir image; cp shop/go.* image; cd image; go mod download")
+	u.run(u.home, "go install "+shopModule+"@latest")
+	importer := u.newFolder("importer", map[string]string{"a.go": "package a\n\nimport _ \"" + shopModule + "/cart\"\n"})
+	u.run(importer, "go mod init example.com/importer; go mod tidy")
+}
+
+func TestAddItToYourOwnModule(t *testing.T) {
+	testset.Release.Only(t) // each way compiles the module again
 	u := newFreshCloneUser(t)
-	shop := filepath.Join(u.home, "shop")
-	newShop := func() {
-		if err := os.RemoveAll(shop); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.CopyFS(shop, fstest.MapFS{"failover_test.go": {Data: []byte(test)}}); err != nil {
-			t.Fatal(err)
-		}
-	}
-	checkShop := func(way string) {
-		got, want := requiredVersion(t, filepath.Join(shop, "go.mod"), goRedisModule), requiredVersion(t, "../go.mod", goRedisModule)
-		if slices.Compare(got, want) < 0 {
-			t.Errorf("%s: the new module has go-redis %v, want at least %v", way, got, want)
-		}
-		module := u.run(shop, "go list -deps -test ./... >/dev/null; go list -m -f '{{.Dir}}' redislab")
-		for _, problem := range brokenLinks(t, os.DirFS(strings.TrimSpace(module))) {
-			t.Errorf("%s: %s", way, problem)
-		}
-	}
+	shop := u.newFolder("shop", map[string]string{"failover_test.go": guidesFirstTest(t)})
+	u.wantTestsPass(shop, codeBlocks(t, "TESTS.md", "Add the lab to your own module")[0])
+	u.checkLabIn(shop, "redislab")
+}
 
-	newShop()
-	if out := u.run(shop, withCopy); !regexp.MustCompile(`(?m)^ok\s+example.com/shop`).MatchString(out) {
-		t.Errorf("the README's test did not run:\n%s", out)
-	}
-	checkShop("with a copy")
-	followGuide(t, u, shop)
-	if !testset.Release.Runs() {
-		return // each way compiles the module again
-	}
+func guidesFirstTest(t *testing.T) string {
+	return codeBlocks(t, "README.md", "Use it from your module")[0]
+}
 
-	u.run(filepath.Join(u.home, "redislab"), release)
-	newShop()
-	u.env = append(u.env, "GOMODCACHE="+filepath.Join(u.home, "modules")) // this release must not stay in the developer's cache
-	u.run(shop, withRelease)
-	checkShop("with a release")
+// teamModule is the path under which the manual releases the lab.
+const teamModule = "git.example.com/tools/redislab.git"
+
+func withTeamImports(code string) string {
+	return strings.ReplaceAll(code, `"redislab/`, `"`+teamModule+"/")
+}
+
+// renamedTests need the lab to tell its own calls from the user's.
+const renamedTests = `package redistest
+
+import (
+	"testing"
+	"time"
+
+	"redislab/lab"
+	"redislab/lab/explore"
+	"redislab/lab/inproc"
+)
+
+func TestSlip(t *testing.T) {
+	inproc.Run(t, lab.OneToMany(2), lab.Strict()).Cut("node-2", "node-3") // line 13
+}
+
+func TestSearch(t *testing.T) {
+	inproc.Explore(t, lab.OneToOne(), func(t *testing.T, l *lab.Lab) {
+		time.Sleep(5 * time.Second)
+		l.Settle(t)
+	}, explore.InProcessTime(), explore.Schedules(3), explore.Seed(1))
+}
+`
+
+func TestReleaseUnderATeamsPath(t *testing.T) {
+	testset.Release.Only(t) // it compiles the module again, also for process time
+	blocks := codeBlocks(t, "TESTS.md", "Share one release between modules")
+	if len(blocks) != 3 {
+		t.Fatalf("%d code blocks, want a release, a local URL, and the steps with that release", len(blocks))
+	}
+	release, localURL, steps := blocks[0], blocks[1], blocks[2]
+	u := newFreshCloneUser(t)
+	u.useOwnModuleCache()
+	clone, first := filepath.Join(u.home, "redislab"), withTeamImports(guidesFirstTest(t))
+	u.run(clone, release)
+	u.run(u.newFolder("from-server", map[string]string{"failover_test.go": first}), steps)
 
 	u.run(u.home, "rm -r server modules/git.example.com modules/cache/download/git.example.com modules/cache/vcs")
-	u.run(filepath.Join(u.home, "redislab"), localURL)
-	newShop()
-	u.run(shop, withRelease)
-	checkShop("with a local URL")
+	u.run(clone, localURL)
+	shop := u.newFolder("shop", map[string]string{"failover_test.go": first})
+	u.wantTestsPass(shop, steps+"! grep replace go.mod || exit 1\ngo test")
+	u.checkLabIn(shop, teamModule)
+	followGuide(t, u, shop)
+	u.newFolder("shop", map[string]string{"renamed_test.go": withTeamImports(renamedTests)})
+	if out := u.run(shop, "! go test -run TestSlip"); !strings.Contains(out, "renamed_test.go:13: ") {
+		t.Errorf("want the slip with its line:\n%s", out)
+	}
+	if runtime.GOOS == "linux" {
+		u.wantTestsPass(shop, "go test -run TestSearch")
+	}
+}
+
+// checkLabIn checks the version of go-redis in the module in dir, and the pages of the lab that it has under a path.
+func (u *freshCloneUser) checkLabIn(dir, path string) {
+	got := requiredVersion(u.t, filepath.Join(dir, "go.mod"), goRedisModule)
+	if want := requiredVersion(u.t, "../go.mod", goRedisModule); slices.Compare(got, want) < 0 {
+		u.t.Errorf("the new module has go-redis %v, want at least %v", got, want)
+	}
+	module := u.run(dir, "go list -deps -test ./... >/dev/null; go list -m -f '{{.Dir}}' "+path)
+	for _, problem := range brokenLinks(u.t, os.DirFS(strings.TrimSpace(module))) {
+		u.t.Error(problem)
+	}
 }
 
 // followGuide takes the guide's steps after the first test, in the module that has that test.
 func followGuide(t *testing.T, u *freshCloneUser, shop string) {
+	isRenamed := strings.Contains(u.run(shop, "cat go.mod"), teamModule)
 	save := func(name, code string) {
+		if isRenamed {
+			code = withTeamImports(code)
+		}
 		if err := os.WriteFile(filepath.Join(shop, name), []byte(code), 0o644); err != nil {
 			t.Fatal(err)
 		}
@@ -137,7 +217,7 @@ func followGuide(t *testing.T, u *freshCloneUser, shop string) {
 }
 
 // containerTest is a user's failover test in containers.
-const containerTest = `package shop
+const containerTest = `package redistest
 
 import (
 	"slices"
@@ -173,24 +253,26 @@ func TestFailover(t *testing.T) {
 }
 `
 
-func TestExportWithDocker(t *testing.T) {
+func newUserWithDocker(t *testing.T) *freshCloneUser {
 	testset.Release.Only(t) // it compiles the lab and the server once more
-	for _, program := range []string{"git", "bash", "make", "docker"} {
-		testset.Peer(t, program)
-	}
-	testset.Uses(t, "docker", exec.CommandContext(t.Context(), "docker", "info").Run())
-	u := newFreshCloneUser(t)
-	shop := filepath.Join(u.home, "shop")
-	if err := os.CopyFS(shop, fstest.MapFS{"shop_test.go": {Data: []byte(containerTest)}}); err != nil {
-		t.Fatal(err)
-	}
-	out := u.run(shop, codeBlocks(t, "../docker/README.md", "Test a failover in Go")[1])
-	if !regexp.MustCompile(`(?m)^ok\s+example.com/shop`).MatchString(out) {
-		t.Errorf("the test did not run:\n%s", out)
-	}
-	for _, problem := range brokenLinks(t, os.DirFS(filepath.Join(shop, "third_party", "redislab"))) {
-		t.Error(problem)
-	}
+	testset.Uses(t, "docker", exec.CommandContext(t.Context(), testset.Peer(t, "docker"), "info").Run())
+	return newFreshCloneUser(t)
+}
+
+func TestExportWithDocker(t *testing.T) {
+	u := newUserWithDocker(t)
+	shop := u.newFolder("shop", map[string]string{"redistest/shop_test.go": containerTest})
+	u.wantTestsPass(shop, codeBlocks(t, "../docker/README.md", "Test a failover in Go")[1])
+	u.checkLabIn(filepath.Join(shop, "redistest"), "redislab")
+}
+
+func TestReleaseWithDockerUnderATeamsPath(t *testing.T) {
+	u := newUserWithDocker(t)
+	u.useOwnModuleCache()
+	blocks := codeBlocks(t, "TESTS.md", "Share one release between modules")
+	u.run(filepath.Join(u.home, "redislab"), strings.Replace(blocks[0], "make release", "make release WITH=docker", 1))
+	shop := u.newFolder("shop", map[string]string{"shop_test.go": withTeamImports(containerTest)})
+	u.wantTestsPass(shop, blocks[2]+"go test")
 }
 
 // TestInstallWithGo follows the manual's go install. Processes and containers must then work in a folder without Go code.
@@ -231,6 +313,9 @@ type freshCloneUser struct {
 }
 
 func newFreshCloneUser(t *testing.T) *freshCloneUser {
+	for _, program := range []string{"git", "bash", "make"} {
+		testset.Peer(t, program)
+	}
 	u := &freshCloneUser{t: t, home: t.TempDir(), env: os.Environ()}
 	u.env = slices.DeleteFunc(u.env, func(v string) bool { return strings.HasPrefix(v, "GIT_") }) // a git hook's variables name the developer's repository
 	known := strings.Fields(u.run("..", "go mod download "+goRedisModule+"; go env GOMODCACHE GOPROXY"))
@@ -249,6 +334,31 @@ func newFreshCloneUser(t *testing.T) *freshCloneUser {
 	u.env = append(u.env, "GOMODCACHE="+known[0], "GOFLAGS="+os.Getenv("GOFLAGS")+" -modcacherw -buildvcs=false -vet=off", "GOSUMDB=off", "GOWORK=off",
 		"GOENV=off", "GOPRIVATE=", "GONOPROXY=", "GOPROXY=file://"+known[0]+"/cache/download,"+strings.TrimSuffix(known[1], ",direct"))
 	return u
+}
+
+// useOwnModuleCache keeps what the test publishes out of the developer's cache.
+func (u *freshCloneUser) useOwnModuleCache() {
+	u.env = append(u.env, "GOMODCACHE="+filepath.Join(u.home, "modules"))
+}
+
+// newFolder writes files to a folder in the user's home, and returns its path.
+func (u *freshCloneUser) newFolder(name string, files map[string]string) string {
+	dir, tree := filepath.Join(u.home, name), fstest.MapFS{}
+	for file, text := range files {
+		tree[file] = &fstest.MapFile{Data: []byte(text)}
+	}
+	if err := os.CopyFS(dir, tree); err != nil {
+		u.t.Fatal(err)
+	}
+	return dir
+}
+
+// wantTestsPass runs lines that end with go test.
+func (u *freshCloneUser) wantTestsPass(dir, lines string) {
+	u.t.Helper()
+	if out := u.run(dir, lines); !regexp.MustCompile(`(?m)^ok\s+\S*example.com/`).MatchString(out) {
+		u.t.Errorf("no test has run:\n%s", out)
+	}
 }
 
 // run runs lines of a shell in dir, and returns their standard output. Every line must succeed.
