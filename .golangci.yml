@@ -16,7 +16,7 @@ linters:
       - path: ^((exercises/practice/shop|lab/examples)/.*|lab/inproc/manual)_test\.go$
         linters: [errcheck]
       # These tests discard errors on purpose, to see what the lab does about that.
-      - path: ^(lab/inproc/strict|docker/same_verdicts)_test\.go$
+      - path: ^(lab/inproc/(strict|loan)|docker/same_verdicts)_test\.go$
         linters: [errcheck]
 issues:
   max-issues-per-linter: 0

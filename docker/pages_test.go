@@ -178,7 +178,7 @@ func TestSuite(t *testing.T) {
 			if master.ID() != "node-1" || len(master.Keys()) > 0 {
 				t.Errorf("the master is %%s with the keys %%v, want node-1 without any", master.ID(), master.Keys())
 			}
-			master.Set("order", "tea")
+			master.Client().Set(t.Context(), "order", "tea", 0)
 			master.Pause()
 		})
 	}

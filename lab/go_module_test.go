@@ -214,6 +214,9 @@ func followGuide(t *testing.T, u *freshCloneUser, shop string) {
 	if !strings.Contains(out, "--- PASS: TestRedeem ") || !strings.Contains(out, "--- PASS: TestCluster ") {
 		t.Errorf("want both tests to pass:\n%s", out)
 	}
+	const imports = `package redistest; import ("context"; "log"; "testing"; "redislab/lab"; "redislab/lab/inproc");`
+	save("shared_test.go", imports+strings.Join(codeBlocks(t, "TESTS.md", "Share one lab between tests"), ""))
+	u.wantTestsPass(shop, "go test -count 2 -run 'TestOrder|TestShop'; rm shared_test.go")
 }
 
 // containerTest is a user's failover test in containers.

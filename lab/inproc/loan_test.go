@@ -51,7 +51,7 @@ func startShared(t *testing.T, opts ...lab.Option) *lab.Lab {
 func TestOnlyTheBorrowerAnswersForItsSlips(t *testing.T) {
 	l := startShared(t, lab.Strict())
 	for want, slip := range map[string]func(){
-		`"kil"`:  func() { _ = l.Do(t.Context(), "kil node-1") },
+		`"kil"`:  func() { l.Do(t.Context(), "kil node-1") },
 		"nod-1":  func() { l.MustNode("nod-1") },
 		"resume": func() { _ = l.MustNode("node-1").Resume() },
 	} {
@@ -77,10 +77,10 @@ func TestBorrowersReportHasOnlyItsOwnEvents(t *testing.T) {
 
 func TestNextBorrowerFindsTheLabReset(t *testing.T) {
 	inproc.Simulate(t, lab.OneToMany(2), func(t *testing.T, l *lab.Lab) {
-		l.Master(t).Set("fixture", "1")
+		testkit.Must(t, l.Do(t.Context(), "@master SET fixture 1"))
 		borrowAndPass(t, l, func(t testing.TB) {
 			testkit.Equal(t, "the lender's keys", l.Master(t).Keys(), nil)
-			l.Master(t).Set("order", "tea")
+			testkit.Must(t, l.Do(t.Context(), "@master SET order tea"))
 			testkit.Must(t, l.RemoveNode(t.Context(), "node-3"))
 			_, err := l.AddNode(t.Context(), lab.NodeSpec{ID: "extra", Follows: "node-1"})
 			testkit.Must(t, err)
@@ -92,9 +92,9 @@ func TestNextBorrowerFindsTheLabReset(t *testing.T) {
 		})
 		borrowAndPass(t, l, func(t testing.TB) {
 			master := l.Master(t)
-			replicas, err := l.FindReplicas(t.Context(), master)
+			replicas := master.Client().InfoMap(t.Context()).Item("Replication", "connected_slaves")
 			testkit.Match(t, "replicas, extra node, keys and faults",
-				testkit.List(len(replicas), err, l.Node("extra") != nil, master.Keys(), l.Faults()), "2, <nil>, false, [], []")
+				testkit.List(replicas, l.Node("extra") != nil, master.Keys(), l.Faults()), "2, false, [], []")
 			testkit.Match(t, "the handled command", master.Client().Do(t.Context(), "hello-shop").Err(), "ERR unknown…")
 			l.Settle(t)
 		})
@@ -125,7 +125,7 @@ func TestLendSaysWhyItRefuses(t *testing.T) {
 	}
 	l := startShared(t)
 	borrowAndPass(t, l, func(first testing.TB) {
-		l.Master(first).Set("order", "tea")
+		testkit.Must(t, l.Do(t.Context(), "@master SET order tea"))
 		wantRefusal(l, t.Name()+" has it")
 		l.Master(first).Check(first, "order", "tea")
 	})
