@@ -133,18 +133,25 @@ import (
 	"testing"
 	"time"
 
+	"github.com/redis/go-redis/v9"
+
 	"redislab/lab"
 	"redislab/lab/explore"
 	"redislab/lab/inproc"
 )
 
 func TestSlip(t *testing.T) {
-	inproc.Run(t, lab.OneToMany(2), lab.Strict()).Cut("node-2", "node-3") // line 13
+	inproc.Run(t, lab.OneToMany(2), lab.Strict()).Cut("node-2", "node-3") // line 15
 }
 
 func TestSearch(t *testing.T) {
 	inproc.Explore(t, lab.OneToOne(), func(t *testing.T, l *lab.Lab) {
-		time.Sleep(5 * time.Second)
+		rdb := redis.NewClient(&redis.Options{Addr: l.Master(t).Addr()})
+		defer rdb.Close()
+		for range 50 {
+			rdb.Incr(t.Context(), "orders")
+			time.Sleep(100 * time.Millisecond)
+		}
 		l.Settle(t)
 	}, explore.InProcessTime(), explore.Schedules(3), explore.Seed(1))
 }
@@ -170,7 +177,7 @@ func TestReleaseUnderATeamsPath(t *testing.T) {
 	u.checkLabIn(shop, teamModule)
 	followGuide(t, u, shop)
 	u.newFolder("shop", map[string]string{"renamed_test.go": withTeamImports(renamedTests)})
-	if out := u.run(shop, "! go test -run TestSlip"); !strings.Contains(out, "renamed_test.go:13: ") {
+	if out := u.run(shop, "! go test -run TestSlip"); !strings.Contains(out, "renamed_test.go:15: ") {
 		t.Errorf("want the slip with its line:\n%s", out)
 	}
 	if runtime.GOOS == "linux" {
