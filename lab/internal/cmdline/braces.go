@@ -135,8 +135,8 @@ func CheckBraces(line string) error {
 	if ranges.unlike == "" {
 		return nil
 	}
-	return say.Errorf("the lab can't expand %s as bash does. It takes one range in a word without quotes, such as 700{1..6}, "+
-		"with up to five digits. Write the words out, or put the braces in quotes",
+	return say.Errorf("the lab can't expand %s as bash does. It takes one range in a word without quotes, "+
+		"such as 700{1..6}, with up to five digits. Write the words out, or put the braces in quotes",
 		"实验环境无法像 bash 那样展开 %s。这里只支持不带引号的词中的一个范围，例如 700{1..6}，最多五位数。请逐个写出，或给花括号加上引号",
 		ranges.unlike)
 }
