@@ -71,6 +71,7 @@ func (l *Lab) bind(test *boundTest, awaitReady func()) {
 		l.Ledger().History().Bind(t)
 	}
 	warnOnce(l.backend.Capabilities().Warning().En)
+	logKeptData(t, l)
 	t.Cleanup(l.endTest)
 	awaitReady()
 	l.beginStory(t, l.test.isSearch)

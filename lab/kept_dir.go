@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"testing"
 
 	"redislab/lab/internal/holdings"
 	"redislab/lab/internal/keptdir"
@@ -47,6 +48,16 @@ func protectKeptData(l *Lab) error {
 		l.publishEvent(notice.Node, view.EventKeptData, notice.Text, nil)
 	}
 	return err
+}
+
+// logKeptData tells a test what the start has done with the data in a kept folder.
+func logKeptData(t testing.TB, l *Lab) {
+	t.Helper()
+	for _, e := range l.Events() {
+		if e.Kind == view.EventKeptData {
+			t.Log(e.Text)
+		}
+	}
 }
 
 func mastersAtStart(l *Lab) keptdir.Follows {
