@@ -42,7 +42,7 @@ func setDeadlines(c net.Conn, closed <-chan struct{}, t time.Time, deadlines ...
 		return ioError("set", c, net.ErrClosed)
 	}
 	for _, d := range deadlines {
-		d.set(t)
+		d.set(onOwnClock(t))
 	}
 	return nil
 }
