@@ -265,12 +265,27 @@ func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance
 	return p, nil
 }
 
-// openProxies waits until the process accepts connections, then makes the node's public addresses lead to it.
-func (b *Backend) openProxies(ctx context.Context, p *process, spec lab.LaunchSpec) ([]*netfault.Proxy, error) {
-	if err := b.awaitAccept(ctx, p, b.innerAddr(spec.Addr), spec.TLS); err != nil || !b.canFault {
+// openProxies makes the node's public addresses lead to the process as soon as that answers, so that clients see it
+// load its data. It returns when the data is loaded.
+func (b *Backend) openProxies(ctx context.Context, p *process, spec lab.LaunchSpec) (proxies []*netfault.Proxy, err error) {
+	reached, err := b.awaitPhase(ctx, p, spec, loading)
+	if err == nil && b.canFault {
+		proxies, err = b.forward(spec)
+	}
+	if err == nil && reached == loading {
+		_, err = b.awaitPhase(ctx, p, spec, serving)
+	}
+	if err != nil {
+		for _, opened := range proxies {
+			_ = opened.Close() // its port is free afterwards, even after an error
+		}
 		return nil, err
 	}
-	var proxies []*netfault.Proxy
+	return proxies, nil
+}
+
+// forward returns the proxies that it has opened, also after an error.
+func (b *Backend) forward(spec lab.LaunchSpec) (proxies []*netfault.Proxy, err error) {
 	for _, public := range clientAndBusAddrs(spec.Addr, spec.Bus) {
 		var loses func(command string) bool
 		if public == spec.Addr && spec.TLS == nil && spec.Answer != nil {
@@ -278,51 +293,60 @@ func (b *Backend) openProxies(ctx context.Context, p *process, spec lab.LaunchSp
 		}
 		proxy, err := b.fabric.ForwardLosingReplies(spec.ID, public, b.innerAddr(public), loses)
 		if err != nil {
-			for _, opened := range proxies {
-				_ = opened.Close() // nobody has used it
-			}
-			return nil, err
+			return proxies, err
 		}
 		proxies = append(proxies, proxy)
 	}
 	return proxies, nil
 }
 
+// startPhase is how far a server's start has got.
+type startPhase int
+
+const (
+	unreachable startPhase = iota
+	loading
+	serving
+)
+
 const acceptPollInterval = 3 * time.Millisecond
 
-// awaitAccept waits until the node answers and has loaded its data, or until somebody has frozen it.
-func (b *Backend) awaitAccept(ctx context.Context, p *process, addr string, secured *tls.Config) error {
+// awaitPhase waits until the node has reached at least a phase, and returns the one it has. A frozen node counts as
+// serving.
+func (b *Backend) awaitPhase(ctx context.Context, p *process, spec lab.LaunchSpec, want startPhase) (startPhase, error) {
+	addr := b.innerAddr(spec.Addr)
 	t := time.NewTimer(0)
 	defer t.Stop()
 	slow := time.NewTicker(time.Second)
 	defer slow.Stop()
 	for {
-		if b.ping(ctx, addr, secured) {
-			return nil
+		reached := b.ping(ctx, addr, spec.TLS)
+		if reached >= want {
+			return reached, nil
 		}
 		t.Reset(acceptPollInterval)
 		select {
 		case <-p.Ended():
-			return say.Errorf("the node's program ended at once: %w", "节点的程序一启动就退出了：%w", cmp.Or(p.Program.Err(), say.Errorf("exit status 0", "退出状态 0")))
+			return reached, say.Errorf("the node's program ended at once: %w", "节点的程序一启动就退出了：%w", cmp.Or(p.Program.Err(), say.Errorf("exit status 0", "退出状态 0")))
 		case <-ctx.Done():
-			return say.Errorf("the node's program does not answer on %s: %w", "节点的程序在 %s 上没有响应：%w", addr, ctx.Err())
+			return reached, say.Errorf("the node's program does not answer on %s: %w", "节点的程序在 %s 上没有响应：%w", addr, ctx.Err())
 		case <-slow.C:
 			if f, ok := p.Program.(freezable); ok && f.IsFrozen(ctx) {
-				return nil
+				return serving, nil
 			}
 		case <-t.C:
 		}
 	}
 }
 
-// ping reports whether a node answers. Any answer counts except that it is loading: the node may want a password, or be a replica that
-// has lost its master and serves no stale data.
-func (b *Backend) ping(ctx context.Context, addr string, secured *tls.Config) bool {
+// ping returns a node's phase. Any answer but LOADING counts as serving: the node may want a password, or be a replica
+// that has lost its master and serves no stale data.
+func (b *Backend) ping(ctx context.Context, addr string, secured *tls.Config) startPhase {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 	c, err := b.fabric.DialNode(ctx, addr)
 	if err != nil {
-		return false
+		return unreachable
 	}
 	defer c.Close()
 	if secured != nil {
@@ -330,14 +354,20 @@ func (b *Backend) ping(ctx context.Context, addr string, secured *tls.Config) bo
 	}
 	deadline, _ := ctx.Deadline()
 	if c.SetDeadline(deadline) != nil {
-		return false
+		return unreachable
 	}
 	if _, err := c.Write([]byte("PING\r\n")); err != nil {
-		return false
+		return unreachable
 	}
 	buf := make([]byte, 64)
 	n, err := c.Read(buf)
-	return err == nil && n >= 5 && string(buf[:5]) != "-LOAD"
+	switch {
+	case err != nil || n < 5:
+		return unreachable
+	case string(buf[:5]) == "-LOAD":
+		return loading
+	}
+	return serving
 }
 
 // Close implements lab.Backend.
