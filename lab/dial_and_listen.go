@@ -23,6 +23,13 @@ import (
 // Dialer returns a function that connects clients of any kind to the lab's nodes. They appear on the lab's network under the name end, so
 // that faults on client links affect them. A connection that can't be made fails after five seconds at most: go-redis leaves such a limit to
 // the dialer, and closing a FailoverClient waits for a dial that is under way.
+//
+// With [WithTLS], the function also does the TLS handshake. Some clients do their own on top of what their dialer
+// returns, such as redigo with DialUseTLS. Give those plain connections, which the same faults affect:
+//
+//	redigo.DialContextFunc(func(ctx context.Context, _, addr string) (net.Conn, error) {
+//		return l.Backend().Dial(ctx, "client", addr)
+//	})
 func (l *Lab) Dialer(end string) func(ctx context.Context, network, addr string) (net.Conn, error) {
 	origin, dial := caller.Find().Beyond(caller.InModule("lab/sweep.(*Case).")).Position(), l.dialer(end)
 	return func(ctx context.Context, network, addr string) (net.Conn, error) {
