@@ -129,8 +129,9 @@ test-release: image ## also every seed, every lesson on every backend, make race
 one-address: build ## take the first path on a machine that has only the loopback address 127.0.0.1, as macOS does
 	@.ci/one-address bin/redislab run --mode do --backend inproc first-path
 
-findings: # the part of make explore that checks the reports' causes and advice, with one client
+findings: # the parts of make explore that CI runs: the reports' causes and advice, and a sample of simulated against real time
 	cd lab/explore/libraries && $(GO) test -vet=off -run TestFindingsAreExplained/go-redis .
+	cd lab/explore/libraries && REDISLAB_TESTS=all $(GO) test -vet=off -count=1 -parallel 3 -run AgreesWithRedis .
 
 lint: # golangci-lint alone
 	$(if $(LINTED_SINCE),$(GO) run $(GOLANGCI) run --new-from-rev $(LINTED_SINCE) $(TESTED), \

@@ -22,7 +22,7 @@
 //	}
 //
 // By default, the cluster client of go-redis reloads its slot map once a minute, or when a node redirects it. Since
-// 9.24, a client without a Dialer also does so when it can't connect. A frozen master causes neither, so without
+// 9.24, a client without a Dialer also does so at its first failed dials. A frozen master causes neither, so without
 // ClusterStateReloadInterval the client stays with it for up to a minute. The same happens with real Redis.
 //
 // Redis nodes tell clients and each other the addresses of nodes, so the same addresses must work on this machine and in the containers.
