@@ -3,39 +3,23 @@ package lab
 import (
 	"context"
 	"errors"
-	"slices"
 
-	"redislab/lab/internal/clusteradmin"
 	"redislab/lab/internal/goredis"
+	"redislab/lab/internal/members"
 	"redislab/lab/say"
 	"redislab/lab/view"
 	admin "redislab/node/clusteradmin"
 )
 
 // AddNode starts one more node. Its master, if any, must be in the lab. A node in cluster mode joins the cluster, unless it is to be
-// Alone. A new master has no slots yet: [Lab.MoveSlots] gives it some.
+// Alone. A new master gets the cluster's functions, but has no slots yet: [Lab.MoveSlots] gives it some.
 func (l *Lab) AddNode(ctx context.Context, s NodeSpec) (*Node, error) {
 	n, err := l.addNode(ctx, s)
 	return n, l.record(change("add-node "+s.ID), failsIfUnknown, err)
 }
 
-// checkNewSpec returns a further node with the version of the others, or an error if the lab can't run it.
-func (l *Lab) checkNewSpec(s NodeSpec) (NodeSpec, error) {
-	t := l.Topology()
-	for i := range t.Nodes { // the other nodes may have other roles by now, and their first masters may have been removed
-		t.Nodes[i].Follows, t.Nodes[i].Slots, t.Nodes[i].Watches = "", nil, nil
-	}
-	s = t.plan().WithCommonVersion(s)
-	t.Nodes = append(t.Nodes, s)
-	can := l.backend.Capabilities()
-	if err := errors.Join(t.Validate(), can.CheckVersions(s), can.CheckSettings(s)); err != nil {
-		return s, say.Errorf("adding node %q: %w", "添加节点 %q：%w", s.ID, err)
-	}
-	return s, nil
-}
-
 func (l *Lab) addNode(ctx context.Context, s NodeSpec) (*Node, error) {
-	s, err := l.checkNewSpec(s)
+	s, err := members.CheckSpec(l.roster.Plan(), s, l.backend.Capabilities())
 	if err != nil {
 		return nil, err
 	}
@@ -48,12 +32,12 @@ func (l *Lab) addNode(ctx context.Context, s NodeSpec) (*Node, error) {
 		err = n.launch(ctx)
 	}
 	if err != nil {
-		_ = l.dropNode(n) // closing the lab tries again
+		_ = n.drop() // closing the lab tries again
 		return nil, err
 	}
 	l.orchestrator.Add(partNode{n})
 	if s.Cluster && !s.Alone {
-		return n, l.joinCluster(ctx, n)
+		return n, n.joinCluster(ctx)
 	}
 	return n, nil
 }
@@ -73,7 +57,7 @@ func (l *Lab) removeNode(ctx context.Context, id string) error {
 		return l.errNoNode(id)
 	}
 	if n.spec.Cluster {
-		if err := l.drainMaster(ctx, n); err != nil {
+		if err := n.drain(ctx); err != nil {
 			return say.Errorf("removing %s: %w", "移除 %s：%w", id, err)
 		}
 	}
@@ -91,113 +75,64 @@ func (l *Lab) removeNode(ctx context.Context, id string) error {
 			return say.Errorf("having %s forget %s: %w", "让 %s 忘记 %s：%w", o.ID(), id, err)
 		}
 	}
-	l.unregisterNode(n)
-	l.setFate(n, staysAway)
+	l.roster.Remove(n)
+	l.roster.SetFate(n, members.StaysAway)
 	if err := errors.Join(n.shutDown(), n.leaveEngine()); err != nil { // somebody may have started it again meanwhile
 		return err
 	}
 	if n.spec.Cluster {
-		l.publishEvent(id, EventLeave, say.Textf("%s has left the cluster", "%s 已离开集群", id), nil)
+		n.publishLeave()
 	}
 	return nil
 }
 
-// joinCluster takes a new node into the cluster. A replica then follows its master.
-func (l *Lab) joinCluster(ctx context.Context, n *Node) error {
-	if err := n.meet(ctx, l.clusterNodes()); err != nil {
-		return say.Errorf("joining the cluster: %w", "加入集群：%w", err)
-	}
-	if err := l.waitConnected(ctx, n); err != nil {
-		return err
-	}
-	l.publishEvent(n.ID(), EventJoin, say.Textf("%s has joined the cluster", "%s 已加入集群", n.ID()), nil)
-	if n.spec.Follows == "" {
-		return nil
-	}
-	return n.Replicate(ctx, l.MustNode(n.spec.Follows))
-}
-
-// drainMaster distributes what a master has: its slots in equal parts to the other masters, and each replica to the master with the fewest.
-func (l *Lab) drainMaster(ctx context.Context, n *Node) error {
+// drain gives the slots and replicas of a cluster's master to the other masters.
+func (n *Node) drain(ctx context.Context) error {
+	l := n.lab
 	v, err := l.clusterView(ctx)
 	if err != nil {
 		return err
 	}
-	own := admin.SlotNumbers(v.SlotsOf(n.ID()))
-	if len(own) > 0 && n.State() != StateUp {
+	if own := v.SlotsOf(n.ID()); len(own) > 0 && n.State() != StateUp {
 		return say.Errorf("it is %s and still has slots %v: restart it, or have a replica take its place",
-			"它%s，但仍有槽 %v：请重启它，或让从节点接替它", n.State(), admin.SlotRanges(own))
+			"它%s，但仍有槽 %v：请重启它，或让从节点接替它", n.State(), own)
 	}
-	if err := l.checkNoMoveUnderWay(ctx, v, n); err != nil {
+	if err := n.checkNoMoveUnderWay(ctx, v); err != nil {
 		return err
 	}
-	takers := v.MastersExcept(n.ID())
-	if len(takers) == 0 {
-		if len(own) > 0 {
-			return say.Errorf("no other master could take its %d slots", "没有其他主节点能接收它的 %d 个槽", len(own))
-		}
-		return nil
+	shares, err := members.Shares(v, n.ID())
+	if err != nil {
+		return err
 	}
-	for i, taker := range takers {
-		part := own[i*len(own)/len(takers) : (i+1)*len(own)/len(takers)]
-		if len(part) == 0 { // fewer slots than takers, or none
+	for _, s := range shares {
+		if len(s.Slots) == 0 { // fewer slots than takers, or none
 			continue
 		}
-		if _, err := l.MoveSlots(ctx, Move{To: taker.ID, Slots: admin.SlotRanges(part)}); err != nil {
+		if _, err := l.MoveSlots(ctx, Move{To: s.Taker, Slots: s.Slots}); err != nil {
 			return err
 		}
 	}
-	for _, o := range view.ClusterNodes(v) {
-		if o.MasterID != n.ID() || o.Role != Replica {
-			continue
-		}
-		slices.SortStableFunc(takers, func(a, b NodeView) int { return a.Replicas - b.Replicas })
-		takers[0].Replicas++
-		if err := l.MustNode(o.ID).Replicate(ctx, l.MustNode(takers[0].ID)); err != nil {
-			return err
+	for _, s := range shares {
+		for _, replica := range s.Replicas {
+			if err := l.MustNode(replica).Replicate(ctx, l.MustNode(s.Taker)); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
 }
 
 // checkNoMoveUnderWay fails if some keys of an open slot have already moved to or from the node.
-func (l *Lab) checkNoMoveUnderWay(ctx context.Context, v View, n *Node) error {
+func (n *Node) checkNoMoveUnderWay(ctx context.Context, v View) error {
 	for _, open := range v.Moving() {
 		if open.To != n.ID() && open.From != n.ID() {
 			continue
 		}
-		if err := l.checkNoImportedKeys(ctx, v, open.To, admin.SlotNumbers([]Slots{open.Slots})); err != nil {
+		if err := n.lab.checkNoImportedKeys(ctx, v, open.To, admin.SlotNumbers([]Slots{open.Slots})); err != nil {
 			return err
 		}
 	}
 	return nil
-}
-
-// addToCluster takes a node that runs alone into the cluster, as redis-cli --cluster add-node does: one node of the cluster meets it, and
-// the others hear about it by gossip. It fails if the node knows other nodes or has keys, and while the cluster has slots that are open
-// or not served.
-func (n *Node) addToCluster(ctx context.Context) error {
-	if err := clusteradmin.CheckEmpty(ctx, n); err != nil {
-		return say.Errorf("adding node %s: %w", "添加节点 %s：%w", n.ID(), err)
-	}
-	v, err := n.lab.clusterView(ctx)
-	if err != nil {
-		return err
-	}
-	v.Nodes = slices.DeleteFunc(v.Nodes, func(o NodeView) bool { return o.ID == n.ID() })
-	var friend *Node
-	for _, o := range v.SlotMap() {
-		if friend, err = n.lab.slotOwnerInView(v, o.First); err != nil {
-			return say.Errorf("adding node %s: fix the cluster first: %w", "添加节点 %s：请先修复集群：%w", n.ID(), err)
-		}
-	}
-	if friend == nil {
-		return say.Errorf("adding node %s: no other node answers", "添加节点 %s：没有其他节点响应", n.ID())
-	}
-	if open := view.SlotsClosed(v); !open.OK {
-		return say.Errorf("adding node %s: fix the cluster first: %s", "添加节点 %s：请先修复集群：%s", n.ID(), open.WithDetail())
-	}
-	return friend.meet(ctx, []*Node{n})
 }
 
 // removeFromCluster takes a node out of the cluster and lets it run alone, as redis-cli --cluster del-node does: all other nodes forget it,
@@ -213,7 +148,7 @@ func (n *Node) removeFromCluster(ctx context.Context) error {
 				"移除节点 %s：它不是空的，请先迁走它的槽（%s，可能还有更多）", n.ID(), o.Slots)
 		}
 	}
-	if err := n.lab.checkNoMoveUnderWay(ctx, v, n); err != nil {
+	if err := n.checkNoMoveUnderWay(ctx, v); err != nil {
 		return say.Errorf("removing node %s: %w", "移除节点 %s：%w", n.ID(), err)
 	}
 	var others []admin.Node
@@ -225,5 +160,6 @@ func (n *Node) removeFromCluster(ctx context.Context) error {
 	if err := adminNode(n).Leave(ctx, others); err != nil {
 		return say.Errorf("removing node %s: %w", "移除节点 %s：%w", n.ID(), err)
 	}
+	n.lab.roster.Bans.Add(n.ID(), n.lab.Clock().Now())
 	return nil
 }

@@ -32,7 +32,7 @@ func (l *Lab) Close() error {
 		return nil
 	}
 	l.closed = true
-	nodes := l.nodes
+	nodes := l.Nodes()
 	l.mu.Unlock()
 
 	slips := l.slipsSinceReset()

@@ -31,7 +31,7 @@ func (l *Lab) createPlanned(ctx context.Context, plan Topology) error {
 		if !s.Cluster || n == nil {
 			continue
 		}
-		if err := clusteradmin.CheckEmpty(ctx, n); err != nil {
+		if err := clusteradmin.CheckEmpty(ctx, n.loggedIn()); err != nil {
 			return say.Errorf("creating the cluster: %w", "创建集群：%w", err)
 		}
 		specs, nodes = append(specs, s), append(nodes, n)

@@ -28,7 +28,7 @@ func (m *SlotMove) migration() admin.Migration {
 }
 
 func adminNode(n *Node) admin.Node {
-	a := clusteradmin.Admin(n)
+	a := clusteradmin.Admin(n.loggedIn())
 	a.Concurrent = !n.lab.backend.Capabilities().SimulatedTime
 	return a
 }
@@ -157,12 +157,12 @@ func (m *SlotMove) undo(ctx context.Context) error {
 // awaitSourceEpoch waits until the target knows the epoch with which the source claims its slots. Before that, the target would claim them with
 // an older epoch, and lose.
 func (m *SlotMove) awaitSourceEpoch(ctx context.Context) error {
-	claimed, err := clusteradmin.ClusterInfoNumber(ctx, m.From, "cluster_my_epoch", 0)
+	claimed, err := clusteradmin.ClusterInfoNumber(ctx, m.From.loggedIn(), "cluster_my_epoch", 0)
 	if err != nil {
 		return err
 	}
 	return m.await(ctx, func(ctx context.Context) ([]say.Text, error) {
-		if known, err := clusteradmin.ClusterInfoNumber(ctx, m.To, "cluster_current_epoch", 0); err != nil || known < claimed {
+		if known, err := clusteradmin.ClusterInfoNumber(ctx, m.To.loggedIn(), "cluster_current_epoch", 0); err != nil || known < claimed {
 			return []say.Text{say.Textf("%s has not heard of the last move (%d of epoch %d, %v)",
 				"%s 还不知道上一次迁移（纪元 %d，应为 %d，%v）", m.To.ID(), known, claimed, err)}, nil
 		}

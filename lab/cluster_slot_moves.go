@@ -149,7 +149,7 @@ func (m *SlotMove) stop(ctx context.Context, done Moved, cause error) (Moved, er
 		}
 		text = say.Textf("%s. To close them, run `%s`", "%s。运行 `%s` 可以完成这些槽的迁移", text, command)
 	}
-	return done, say.Errorf("%s. Cause: %w", "%s。原因：%w", text, cause)
+	return done, say.Errorf("%s. Cause: %w", "%s。原因：%w", text, interruptedMove{cause})
 }
 
 // publishStop publishes that a Move has ended early, and returns the event's text.
@@ -250,7 +250,7 @@ func (m *SlotMove) moveAtomically(ctx context.Context, due time.Time) (keys int,
 	if err := m.awaitOwner(work, m.To, m.From); err != nil {
 		return 0, err
 	}
-	job, err := clusteradmin.StartAtomic(work, m.From, m.To, m.slots)
+	job, err := clusteradmin.StartAtomic(work, m.From.loggedIn(), m.To.loggedIn(), m.slots)
 	if err != nil {
 		return 0, err
 	}
@@ -278,7 +278,7 @@ func movingSlotsTitle() say.Text { return say.Text{En: "moving slots", Zh: "迁�
 func (m *SlotMove) awaitOwner(ctx context.Context, at, owner *Node) error {
 	return m.await(ctx, func(ctx context.Context) ([]say.Text, error) {
 		//lint:ignore SA1019 CLUSTER SHARDS can omit the slots of a shard with a failed master
-		ranges, err := at.Client().ClusterSlots(ctx).Result()
+		ranges, err := at.loggedIn().Client().ClusterSlots(ctx).Result()
 		for _, s := range []int{m.slots[0], m.slots[len(m.slots)-1]} {
 			if !slices.ContainsFunc(ranges, func(r redis.ClusterSlot) bool {
 				return r.Start <= s && s <= r.End && len(r.Nodes) > 0 && r.Nodes[0].ID == owner.ClusterID()

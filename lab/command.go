@@ -2,6 +2,7 @@ package lab
 
 import (
 	"context"
+	"errors"
 	"strings"
 
 	"redislab/lab/internal/program"
@@ -104,6 +105,9 @@ func (l *Lab) exec(ctx context.Context, line string) (answer string, err error) 
 	}
 	finish := l.typedLines.add(l.Clock(), "", line)
 	answer, err = c.run(ctx, l)
+	if errors.As(err, new(interruptedMove)) {
+		ctx = context.WithValue(ctx, interruptedKey{}, true)
+	}
 	finish(ctx, line, err != nil && ctx.Err() == nil)
 	return answer, err
 }

@@ -277,8 +277,7 @@ func clusterCommands() []CommandSpec {
 	return []CommandSpec{
 		{Name: "plan", Args: "REPLICAS [HOST ...]", Help: text("show how nodes would form a cluster", "显示组建集群的方案"), parse: parsePlan, readOnly: true},
 		{Name: "create", Args: "[REPLICAS]", Help: text("form a cluster from empty nodes", "用空节点组建集群"), parse: parseCreate},
-		{Name: "add-node", Args: "NODE", Help: text("join an empty node to the cluster", "把空节点加入集群"),
-			onNode: recorded("add-node", (*Node).addToCluster)},
+		{Name: "add-node", Args: "NODE", Help: text("join an empty node to the cluster", "把空节点加入集群"), parse: parseAddNode},
 		{Name: "del-node", Args: "NODE", Help: text("remove a node that has no slots", "移除没有槽的节点"),
 			onNode: recorded("del-node", (*Node).removeFromCluster)},
 		{Name: "reshard", Args: "SLOTS FROM TO [atomic] [over DURATION]", Help: text("move slots, slowly if you like", "迁移槽，可以放慢速度"),

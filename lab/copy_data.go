@@ -34,7 +34,7 @@ func (l *Lab) CopyData(ctx context.Context, dir string) error {
 			leaveNoteInCopy(n, filepath.Join(dir, n.ID()), saved.isRunning())
 		}
 	}
-	return nil
+	return l.roster.Record.CopyTo(dir)
 }
 
 // filesWithMemory returns the node's files, with a snapshot that is up to date if the node runs.

@@ -159,8 +159,8 @@ func (l *Lab) tlsClient(conn net.Conn, config *tls.Config) tlsConn {
 	return peek.TLSClient(conn, config)
 }
 
-// adminConn returns a new connection from the lab itself to the node.
-func (n *Node) adminConn() *adminconn.Conn {
+// firstLoginConn returns a new connection from the lab itself to the node, with the password of the node's spec.
+func (n *Node) firstLoginConn() *adminconn.Conn {
 	dial := func(ctx context.Context) (net.Conn, error) { return n.lab.dial(ctx, LabEnd, n.Addr()) }
 	return adminconn.New(dial, n.spec.Password())
 }

@@ -8,16 +8,18 @@ import (
 	"time"
 
 	"redislab/lab/internal/lists"
+	"redislab/lab/internal/members"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
 
 // forgetInCluster makes the cluster forget a node that has left the lab, and returns what is left to do. It waits for
 // no node that is dead or frozen.
-func (l *Lab) forgetInCluster(ctx context.Context, gone *Node) []say.Text {
-	v, command := l.viewToJudge(ctx), []string{"CLUSTER", "FORGET", gone.ClusterID()}
+func (n *Node) forgetInCluster(ctx context.Context) []say.Text {
+	l := n.lab
+	v, command := l.viewToJudge(ctx), []string{"CLUSTER", "FORGET", n.ClusterID()}
 	knows := func(o NodeView) bool {
-		isGone := func(m Member) bool { return m.ID == gone.ClusterID() }
+		isGone := func(m Member) bool { return m.ID == n.ClusterID() }
 		return o.Cluster != nil && slices.ContainsFunc(o.Cluster.Members, isGone)
 	}
 	if !slices.ContainsFunc(v.Nodes, knows) {
@@ -25,13 +27,13 @@ func (l *Lab) forgetInCluster(ctx context.Context, gone *Node) []say.Text {
 	}
 	showStep(ctx, "%s> %s", say.Textf("each node", "每个节点").In(langOf(ctx)), strings.Join(command, " "))
 	var untold []string
-	for _, n := range l.clusterNodes() {
-		seen := v.Node(n.ID())
+	for _, o := range l.clusterNodes() {
+		seen := v.Node(o.ID())
 		if seen.Answers() && seen.Cluster != nil && !knows(seen) {
 			continue
 		}
-		if !seen.Answers() || !n.obeys(ctx, command) {
-			untold = append(untold, n.ID())
+		if !seen.Answers() || !o.obeys(ctx, command) {
+			untold = append(untold, o.ID())
 		}
 	}
 	if untold == nil {
@@ -47,50 +49,16 @@ func (n *Node) obeys(ctx context.Context, command []string) bool {
 	return err == nil
 }
 
-// checkSentinelRemovable returns an error unless the other sentinels can forget this one. Otherwise it would still
-// count towards their majority.
-func (l *Lab) checkSentinelRemovable(v View, n *Node) error {
-	g := l.Topology().plan().GroupOf(n.ID())
-	if len(g.Sentinels) > 1 {
-		return checkCanResetSentinels(v, g, n.ID())
-	}
-	beganWithSentinels := slices.ContainsFunc(l.InitialTopology().Nodes, func(s NodeSpec) bool { return s.Sentinel })
-	if len(g.Sentinels) == 1 && beganWithSentinels {
-		return say.Errorf("it is the last sentinel, and clients ask it for the master", "它是最后一个哨兵，客户端要向它询问主节点")
-	}
-	return nil
-}
-
-// checkCanResetSentinels returns an error if, after SENTINEL RESET, a sentinel would not find all nodes but gone
-// again. It could then promote no replica, or would never demote an old master.
-func checkCanResetSentinels(v View, g view.Group, gone string) error {
-	members := lists.Filter(slices.Concat(g.Nodes, g.Sentinels), func(id string) bool { return id != gone })
-	master, err := v.MasterIn(g)
-	for _, id := range members {
-		seen := v.Node(id)
-		isCut := func(other string) bool { return other != id && hasCutLink(v, id, other) }
-		isAttached := seen.Role == SentinelRole || id == master.Node || seen.LinkStatus == "up"
-		if !seen.Answers() || err == nil && !isAttached || slices.ContainsFunc(members, isCut) {
-			return say.Errorf("the sentinels can't be reset while %s is down or has a broken link",
-				"%s 已下线或链路中断，现在不能重置哨兵", id)
-		}
-	}
-	if err != nil || v.Replacing(g.Name) {
-		return say.Errorf("the sentinels can't be reset during a failover", "故障转移期间不能重置哨兵")
-	}
-	return nil
-}
-
 // forgetAtSentinels makes the sentinels of a group forget a node that has left the lab, and returns what is left to do.
 // They are reset one by one, so that the others can still replace the master.
-func (l *Lab) forgetAtSentinels(ctx context.Context, gone *Node, g view.Group) []say.Text {
+func (n *Node) forgetAtSentinels(ctx context.Context, g view.Group) []say.Text {
 	command := []string{"SENTINEL", "RESET", g.Name}
-	left := lists.Filter(g.Sentinels, func(id string) bool { return id != gone.ID() })
-	if len(left) > 1 && checkCanResetSentinels(l.lastView(), g, gone.ID()) == nil {
+	left := lists.Filter(g.Sentinels, func(id string) bool { return id != n.ID() })
+	if len(left) > 1 && members.CheckCanResetSentinels(n.lab.lastView(), g, n.ID()) == nil {
 		note := say.Textf("# the sentinels forget it one by one, which takes up to 10 s each", "# 哨兵逐个忘记它，每个最多需要 10 秒")
 		showStep(ctx, "%s", note.In(langOf(ctx)))
 	}
-	for len(left) > 0 && l.resetSentinel(ctx, left[0], gone, g) {
+	for len(left) > 0 && n.forgetAtSentinel(ctx, left[0], g) {
 		left = left[1:]
 	}
 	if len(left) == 0 {
@@ -100,20 +68,21 @@ func (l *Lab) forgetAtSentinels(ctx context.Context, gone *Node, g view.Group) [
 		"%s 可能还记着它。等所有节点恢复后，请逐个向这些哨兵发送 `%s`", strings.Join(left, ", "), strings.Join(command, " "))}
 }
 
-// resetSentinel reports whether a sentinel could be reset safely, and has found the other nodes again.
-func (l *Lab) resetSentinel(ctx context.Context, id string, gone *Node, g view.Group) bool {
+// forgetAtSentinel reports whether a sentinel could be reset safely, and has found the other nodes again.
+func (n *Node) forgetAtSentinel(ctx context.Context, id string, g view.Group) bool {
+	l := n.lab
 	sentinel := l.Node(id)
-	if sentinel == nil || checkCanResetSentinels(l.viewToJudge(ctx), g, gone.ID()) != nil {
+	if sentinel == nil || members.CheckCanResetSentinels(l.viewToJudge(ctx), g, n.ID()) != nil {
 		return false
 	}
 	err := l.Clock().Sleep(ctx, sentinel.timeUntilInfo(ctx, g.Name))
 	v := l.viewToJudge(ctx)
-	if err != nil || checkCanResetSentinels(v, g, gone.ID()) != nil {
+	if err != nil || members.CheckCanResetSentinels(v, g, n.ID()) != nil {
 		return false
 	}
 	master, _ := v.MasterIn(g) // the check has found it
 	replicas := len(lists.Filter(v.Nodes, func(o NodeView) bool { return o.MasterID == master.Node }))
-	sentinels := len(lists.Filter(g.Sentinels, func(id string) bool { return id != gone.ID() }))
+	sentinels := len(lists.Filter(g.Sentinels, func(id string) bool { return id != n.ID() }))
 	await := func(isDone func(View) bool) bool {
 		return l.awaitGossip(ctx, func(v View) []say.Text {
 			if isDone(v) {

@@ -21,6 +21,7 @@ import (
 	"redislab/lab/internal/keptdir"
 	"redislab/lab/internal/lifetime"
 	"redislab/lab/internal/lists"
+	"redislab/lab/internal/members"
 	"redislab/lab/internal/orchestrate"
 	"redislab/lab/internal/poll"
 	"redislab/lab/internal/recorder"
@@ -66,36 +67,22 @@ type Lab struct {
 	beforeResets     resetHistory
 	keyTime          keyClock
 	knownMasters     knownMasters
+	roster           members.Roster[*Node]
 	recorder         *recorder.Recorder // nil without RecordMessages
 
 	mu           sync.Mutex
-	topology     Topology
-	nodes        []*Node // like topology.Nodes
-	roster       roster
 	savedMoments []*Moment // see Remember
 	closed       bool
 }
 
 // Topology returns what the lab was asked to run, with the nodes that were added, and without those that were removed.
-func (l *Lab) Topology() Topology {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.topology.clone()
-}
+func (l *Lab) Topology() Topology { return Topology(l.roster.Plan()) }
 
 // Nodes returns the nodes in display order.
-func (l *Lab) Nodes() []*Node {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return append([]*Node(nil), l.nodes...)
-}
+func (l *Lab) Nodes() []*Node { return l.roster.Nodes() }
 
 // Node returns the node with the given ID, or nil if there is none.
-func (l *Lab) Node(id string) *Node {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return lists.First(l.nodes, func(n *Node) bool { return n.spec.ID == id })
-}
+func (l *Lab) Node(id string) *Node { return l.roster.Node(id) }
 
 // MustNode returns a node that the caller knows to exist. If there is no such node, the lab's test fails at
 // once. Without a test, MustNode panics.

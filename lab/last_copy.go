@@ -12,6 +12,7 @@ import (
 	"redislab/lab/internal/adminconn"
 	"redislab/lab/internal/holdings"
 	"redislab/lab/internal/lists"
+	"redislab/lab/internal/members"
 	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/node/rdb"
@@ -80,7 +81,7 @@ func (l *Lab) healthyMasters(v View, n *Node) []NodeView {
 		ids = []string{m.Node}
 	}
 	return lists.Filter(lists.Map(ids, v.Node), func(m NodeView) bool {
-		return m.ID != n.ID() && m.Answers() && m.Role == Master && !isEndangered(v, m.ID)
+		return m.ID != n.ID() && m.Answers() && m.Role == Master && !members.IsEndangered(v, m.ID)
 	})
 }
 

@@ -34,6 +34,8 @@ type Node struct {
 	client *redis.Client
 	loan   clientLoan
 
+	laterClient laterClient
+
 	savedConfig atomic.Pointer[string] // see SavedConfig
 	logLevel    expect.HighestLevel
 	logFiles    logfile.History

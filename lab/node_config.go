@@ -3,7 +3,6 @@ package lab
 import (
 	"cmp"
 	"os"
-	"slices"
 
 	"redislab/lab/internal/certs"
 	"redislab/lab/internal/nodeconf"
@@ -23,9 +22,7 @@ func (n *Node) confAs(s NodeSpec) nodeconf.Node {
 
 // conf returns what the configurations of all nodes depend on.
 func (l *Lab) conf() nodeconf.Deployment {
-	l.mu.Lock()
-	nodes, specs := slices.Clone(l.nodes), slices.Clone(l.topology.Nodes)
-	l.mu.Unlock()
+	nodes, specs := l.roster.NodesAndSpecs()
 	confs := make([]nodeconf.Node, len(nodes))
 	for i, n := range nodes {
 		confs[i] = n.confAs(specs[i])

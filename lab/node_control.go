@@ -5,7 +5,6 @@ import (
 	"context"
 	"os"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"redislab/lab/backend"
@@ -45,19 +44,9 @@ func (l *Lab) registerNode(ctx context.Context, s NodeSpec) (*Node, error) {
 	if err := os.MkdirAll(n.dir, 0o755); err != nil {
 		return nil, say.Errorf("node %s: making its folder: %w", "%s：创建目录：%w", s.ID, err)
 	}
-	l.topology.Nodes = append(l.topology.Nodes, s)
-	l.nodes = append(l.nodes, n)
-	l.roster.entries = append(l.roster.entries, rosterEntry{n, startsAgain})
+	n.isSpare.Store(l.roster.Record.AddedAs(s.ID) == Master) // until it has met the cluster
+	l.roster.Add(n)
 	return n, nil
-}
-
-func (l *Lab) unregisterNode(n *Node) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if i := slices.Index(l.nodes, n); i >= 0 {
-		l.nodes = append(l.nodes[:i:i], l.nodes[i+1:]...)
-		l.topology.Nodes = append(l.topology.Nodes[:i:i], l.topology.Nodes[i+1:]...)
-	}
 }
 
 func (n *Node) launch(ctx context.Context, options ...string) error {

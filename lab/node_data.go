@@ -111,14 +111,14 @@ const maxFillerCommandBytes = 1024
 // remainder that is too small for a command.
 func (n *Node) WriteBytes(ctx context.Context, bytes int) error {
 	size := func(value string) int { return len(resp.AppendCommand(nil, "SET", FillerKey, value)) }
-	smallest := size("")
+	smallest, client := size(""), n.loggedIn().Client()
 	for left := bytes; left > smallest; {
 		want := min(left, maxFillerCommandBytes)
 		value := strings.Repeat("x", want-smallest)
 		if over := size(value) - want; over > 0 { // the value's length takes digits of its own
 			value = value[:max(0, len(value)-over)]
 		}
-		if err := n.Do(ctx, "SET", FillerKey, value).Err(); err != nil {
+		if err := client.Do(ctx, "SET", FillerKey, value).Err(); err != nil {
 			return say.Errorf("write to %s: %w", "写入 %s：%w", n.ID(), err)
 		}
 		left -= size(value)

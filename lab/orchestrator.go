@@ -88,7 +88,7 @@ func (n partNode) KillUnresponsive(ctx context.Context, life int, probeErr error
 func (n partNode) SendProbe(ctx context.Context, commands ...[]string) ([]Reply, error) {
 	ctx, cancel := n.lab.life.WithProbeTimeout(ctx, orchestrate.ProbePeriod)
 	defer cancel()
-	conn := n.adminConn()
+	conn := n.firstLoginConn()
 	defer conn.Close()
 	replies, err := conn.Do(ctx, append([][]string{{"PING"}}, commands...)...)
 	if err != nil {

@@ -145,10 +145,11 @@ func (h programHost) NoteMembers(command string, ids []string) {
 			n.isSpare.Store(!isNamed)
 		case command == "add-node" && isNamed:
 			n.isSpare.Store(false)
-			h.lab.publishEvent(n.ID(), EventJoin, say.Textf("%s has joined the cluster", "%s 已加入集群", n.ID()), nil)
+			n.publishJoin()
 		case command == "del-node" && isNamed:
 			n.isSpare.Store(true)
-			h.lab.publishEvent(n.ID(), EventLeave, say.Textf("%s has left the cluster", "%s 已离开集群", n.ID()), nil)
+			h.lab.roster.Bans.Add(n.ID(), h.lab.Clock().Now())
+			n.publishLeave()
 		}
 	}
 }
@@ -209,7 +210,7 @@ func keepsRunning(ctx context.Context, n *Node) bool {
 	}
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
-	conn := n.adminConn()
+	conn := n.firstLoginConn()
 	defer conn.Close()
 	_, err := conn.Do(ctx, []string{"PING"})
 	isClosed := slices.Contains([]string{"refused", "closed"}, ErrorKind(err))

@@ -32,7 +32,8 @@ func (l *Lab) Reset(ctx context.Context) error {
 			"reset 会删除保存在 %s 中的数据：请在启动时不指定目录", l.dir)
 		return l.record(change("reset"), failsIfUnknown, err)
 	}
-	if err := l.checkResettable(); err != nil {
+	if err := l.roster.CheckResettable(); err != nil {
+		err = say.Errorf("can't reset, so nothing was erased: %w", "无法重置，没有清除任何数据：%w", err)
 		return l.record(change("reset"), failsIfUnknown, err)
 	}
 	slips := l.slipsSinceReset()
@@ -59,8 +60,11 @@ func (l *Lab) reset(ctx context.Context) error {
 	earlier := l.evidenceToKeep(ctx)
 	stoppedAt := l.Clock().Now()
 	defer func() { l.resumeLoads(earlier.loads, l.Clock().Now().Sub(stoppedAt)) }()
-	surplus := l.recallNodes()
-	err := errors.Join(l.clearParts(), l.discardNodes(surplus))
+	surplus := l.roster.Recall()
+	err := l.clearParts()
+	for _, n := range surplus {
+		err = errors.Join(err, n.discard())
+	}
 	l.beforeResets.evidence.Store(&earlier)
 	if err != nil {
 		return err

@@ -1,202 +1,68 @@
 package lab
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
 
 	"redislab/lab/internal/lists"
-	"redislab/lab/say"
+	"redislab/lab/internal/members"
+	"redislab/lab/view"
 	"redislab/node/files"
 )
 
-// roster lists the nodes that a lab has or had, so that a reset can undo its growing and shrinking. Lab.mu guards it.
-type roster struct {
-	entries []rosterEntry // in display order
-	usedIDs []string      // of nodes that were removed before the moment at which the lab began
-}
-
-type rosterEntry struct {
-	node *Node
-	fate fateAtReset
-}
-
-// fateAtReset is what a reset does with a node that no other node depends on.
-type fateAtReset int
-
-const (
-	startsAgain fateAtReset = iota
-	isDiscarded             // new-node has started it
-	staysAway               // RemoveNode has removed it
-)
-
-func (r *roster) indexOf(n *Node) int {
-	return slices.IndexFunc(r.entries, func(e rosterEntry) bool { return e.node == n })
-}
-
-func (r *roster) ids() []string {
-	return append(lists.Map(r.entries, func(e rosterEntry) string { return e.node.ID() }), r.usedIDs...)
-}
-
-// latest returns the entries without those whose ID a later node has taken.
-func (r *roster) latest() []rosterEntry {
-	return lists.Filter(r.entries, func(e rosterEntry) bool {
-		later := r.entries[r.indexOf(e.node)+1:]
-		return !slices.ContainsFunc(later, func(o rosterEntry) bool { return o.node.ID() == e.node.ID() })
-	})
-}
-
-// starters returns the nodes that a reset starts: those whose fate it is, and all that the slots or these nodes need.
-func (r *roster) starters() []*Node {
-	latest, isWanted := r.latest(), map[string]bool{}
-	var want func(id string)
-	want = func(id string) {
-		e := lists.First(latest, func(e rosterEntry) bool { return e.node.ID() == id })
-		if e.node == nil || isWanted[id] {
-			return
-		}
-		isWanted[id] = true
-		want(e.node.spec.Follows)
-		for _, w := range e.node.spec.Watches {
-			want(w.Master)
-		}
-	}
-	for _, e := range latest {
-		if e.fate == startsAgain || len(e.node.spec.Slots) > 0 {
-			want(e.node.ID())
-		}
-	}
-	nodes := lists.Map(latest, func(e rosterEntry) *Node { return e.node })
-	return lists.Filter(nodes, func(n *Node) bool { return isWanted[n.ID()] })
-}
-
-// checkStarters returns an error if the starters would never become ready.
-func (r *roster) checkStarters() error {
-	starters := r.starters()
-	specOf := func(id string) NodeSpec {
-		return lists.First(lists.Map(starters, (*Node).Spec), func(s NodeSpec) bool { return s.ID == id })
-	}
-	firstWatched := map[string]string{} // by the master's name
-	for _, e := range r.entries {
-		s := e.node.spec
-		if len(s.Slots) > 0 && !slices.Equal(s.Slots, specOf(s.ID).Slots) {
-			return say.Errorf("%s began with slots, but a node without them has taken its ID",
-				"%s 起初负责一些槽，但它的 ID 已被一个没有这些槽的节点占用", s.ID)
-		}
-		for _, w := range specOf(s.ID).Watches {
-			first := specOf(w.Master).Follows
-			if first != "" && firstWatched[w.Name] == first {
-				return say.Errorf("%s would watch %s, which begins as a replica", "%s 会监视 %s，但它起初是从节点", s.ID, w.Master)
-			}
-			firstWatched[w.Name] = cmp.Or(firstWatched[w.Name], w.Master)
-		}
-	}
-	if len(starters) == 0 {
-		return say.Errorf("all nodes have been removed", "所有节点都已被移除")
-	}
-	_, err := Topology{Nodes: lists.Map(starters, (*Node).Spec)}.plan().StartOrder()
-	return err
-}
-
 // InitialTopology returns the topology to which [Lab.Reset] returns. Unlike [Lab.Topology], it doesn't show what the
 // commands new-node and remove-node have done.
-func (l *Lab) InitialTopology() Topology {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	t := l.topology
-	t.Nodes = lists.Map(l.roster.starters(), (*Node).Spec)
-	return t.clone()
-}
+func (l *Lab) InitialTopology() Topology { return Topology(l.roster.Initial()) }
 
 // planned is like Spec, but other nodes have taken the places of those that remove-node has removed.
-func (n *Node) planned() NodeSpec {
-	l := n.lab
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if i := slices.Index(l.nodes, n); i >= 0 {
-		return l.topology.Nodes[i]
-	}
-	return n.spec
+func (n *Node) planned() NodeSpec { return n.lab.roster.Planned(n) }
+
+// sceneToJudge returns what the rules for members decide on. No answer in it is older than the call.
+func (l *Lab) sceneToJudge(ctx context.Context) members.Scene {
+	return members.Scene{Plan: l.roster.Plan(), View: l.viewToJudge(ctx)}
 }
 
-// unregisterWithHeir is unregisterNode for a node whose place in the topology others take. master is the present
-// master of its group, if it has one.
-func (l *Lab) unregisterWithHeir(n *Node, master string) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if i := slices.Index(l.nodes, n); i >= 0 {
-		l.nodes = append(l.nodes[:i:i], l.nodes[i+1:]...)
-		l.topology = Topology(l.topology.plan().Without(n.ID(), master))
+// withKeptMembers returns the topology as new-node and remove-node have changed it in a kept folder.
+func withKeptMembers(l *Lab, t Topology, isFree func(port int) bool) (Topology, error) {
+	if !l.KeepsDir() || l.startMoment != nil {
+		return t, nil
 	}
+	asked := t.plan().WithAvailablePorts(isFree) // so that a removal changes no other node's port
+	asked.PortBases = nil
+	plan, notices := l.roster.Record.Open(l.dir, asked)
+	for _, notice := range notices {
+		l.publishEvent(notice.Node, view.EventKeptData, notice.Text, nil)
+	}
+	for i, s := range plan.Nodes {
+		if l.roster.Record.AddedAs(s.ID) != "" && !members.HasFreePorts(s, isFree) {
+			plan.Nodes[i].Port = 0
+		}
+	}
+	return Topology(plan), l.roster.Record.ClaimFolders()
 }
 
-func (l *Lab) setFate(n *Node, fate fateAtReset) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if i := l.roster.indexOf(n); i >= 0 {
-		l.roster.entries[i].fate = fate
-	}
-}
-
-// dropNode takes a node that has ended out of the lab, as if it had never been there. Only its folder stays.
-func (l *Lab) dropNode(n *Node) error {
-	l.unregisterNode(n)
-	l.mu.Lock()
-	l.roster.entries = slices.DeleteFunc(l.roster.entries, func(e rosterEntry) bool { return e.node == n })
-	l.mu.Unlock()
+// drop takes a node that has ended out of the lab, as if it had never been there. Only its folder stays.
+func (n *Node) drop() error {
+	n.lab.roster.Drop(n)
 	return n.leaveEngine()
 }
 
-// checkResettable returns an error if a reset would erase the data, and then fail.
-func (l *Lab) checkResettable() error {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if err := l.roster.checkStarters(); err != nil {
-		return say.Errorf("can't reset, so nothing was erased: %w", "无法重置，没有清除任何数据：%w", err)
-	}
-	return nil
-}
-
-// recallNodes puts the removed nodes back into the lab, so that a reset clears their state too. It returns those
-// that must go afterwards.
-func (l *Lab) recallNodes() (surplus []*Node) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	starters := l.roster.starters()
-	l.nodes, l.roster.usedIDs = nil, nil
-	for _, e := range l.roster.latest() {
-		switch {
-		case slices.Contains(starters, e.node):
-			l.roster.entries[l.roster.indexOf(e.node)].fate = startsAgain
-		case e.fate == staysAway:
-			continue
-		default:
-			surplus = append(surplus, e.node)
-		}
-		l.nodes = append(l.nodes, e.node)
-	}
-	l.topology.Nodes = lists.Map(l.nodes, (*Node).Spec)
-	return surplus
-}
-
-// discardNodes frees the IDs, ports and folders of nodes that have ended.
-func (l *Lab) discardNodes(nodes []*Node) (err error) {
-	ports, hasPorts := l.backend.Faults().(interface {
+// discard frees the ID, ports and folder of a node that has ended.
+func (n *Node) discard() error {
+	defer n.lab.syncNodeFiles()
+	err := errors.Join(n.drop(), files.RemoveAll(n.Dir()))
+	ports, hasPorts := n.lab.backend.Faults().(interface {
 		ReserveAgain(string)
 		Release(string)
 	})
-	for _, n := range nodes {
-		err = errors.Join(err, l.dropNode(n), files.RemoveAll(n.Dir()))
-		if !hasPorts {
-			continue
-		}
-		for _, addr := range []string{n.Addr(), n.lease.Place().Bus} {
-			ports.ReserveAgain(addr) // which gives the machine its power back
-			ports.Release(addr)
-		}
+	if !hasPorts {
+		return err
 	}
-	l.syncNodeFiles()
+	for _, addr := range []string{n.Addr(), n.lease.Place().Bus} {
+		ports.ReserveAgain(addr) // which gives the machine its power back
+		ports.Release(addr)
+	}
 	return err
 }
 
@@ -211,28 +77,26 @@ func (l *Lab) rosterPart() statePart {
 	return statePart{
 		savedFrom: forCheckpoint,
 		save: func(_ context.Context, m *Moment) error {
-			m.state.Roster = l.saveRoster()
+			m.state.Roster = saveRoster(&l.roster)
 			return nil
 		},
-		restore: func(ctx context.Context, m *Moment) error { return l.restoreRoster(ctx, m.state) },
+		restore: func(ctx context.Context, m *Moment) error { return m.state.Roster.restore(ctx, l, m.state.Topology) },
 	}
 }
 
-func (l *Lab) saveRoster() *savedRoster {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	starters, ids := l.roster.starters(), l.roster.ids()
-	if slices.Equal(starters, l.nodes) && len(ids) == len(l.nodes) {
+func saveRoster(r *members.Roster[*Node]) *savedRoster {
+	past, hasChanged := r.Past()
+	if !hasChanged {
 		return nil
 	}
-	initial := Topology{Nodes: lists.Map(starters, (*Node).Spec)}
-	for i, n := range starters {
+	initial := Topology{Nodes: lists.Map(past.Starters, (*Node).Spec)}
+	for i, n := range past.Starters {
 		initial.Nodes[i].Port = portOf(n.lease.First())
 	}
 	if initial.Validate() != nil { // AddNode can cause that; the present nodes are then all that a reset has
 		return nil
 	}
-	return &savedRoster{Initial: initial, UsedIDs: slices.Compact(slices.Sorted(slices.Values(ids)))}
+	return &savedRoster{Initial: initial, UsedIDs: past.UsedIDs}
 }
 
 // withInitialSpecs returns t with the nodes as they began. r may be nil.
@@ -249,35 +113,27 @@ func (r *savedRoster) withInitialSpecs(t Topology) Topology {
 	return t
 }
 
-// restoreRoster gives the removed nodes of the initial topology an address and a folder, outside the lab.
-func (l *Lab) restoreRoster(ctx context.Context, state savedState) error {
-	if state.Roster == nil {
+// restore gives the removed nodes of the initial topology an address and a folder, outside the lab. r may be nil.
+func (r *savedRoster) restore(ctx context.Context, l *Lab, present Topology) error {
+	if r == nil {
 		return nil
 	}
-	var entries []rosterEntry
-	for _, s := range state.Roster.Initial.Nodes {
+	past := members.Past[*Node]{UsedIDs: r.UsedIDs}
+	for _, s := range r.Initial.Nodes {
 		n := l.Node(s.ID)
 		if n == nil {
 			var err error
 			if n, err = l.registerOnAnyPort(ctx, s); err != nil {
 				return err
 			}
-			l.unregisterNode(n)
+			l.roster.Remove(n)
 			if err := (savedNode{State: StateStopped, EndedByLab: true}).start(ctx, n, ""); err != nil {
 				return err
 			}
 		}
-		entries = append(entries, rosterEntry{n, startsAgain})
+		past.Starters = append(past.Starters, n)
 	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.roster = roster{entries: entries, usedIDs: state.Roster.UsedIDs}
-	for _, n := range l.nodes {
-		if l.roster.indexOf(n) < 0 {
-			l.roster.entries = append(l.roster.entries, rosterEntry{n, isDiscarded})
-		}
-	}
-	l.topology.Nodes = state.Topology.clone().Nodes
+	l.roster.Restore(past, present.clone().Nodes)
 	return nil
 }
 

@@ -51,7 +51,22 @@ func (t *typedLineLog) add(c Clock, node, line string) func(ctx context.Context,
 const backgroundMark = " &"
 
 // movesSlotsPattern matches the lines that take long and leave a part of their work behind when a fault ends them.
-var movesSlotsPattern = regexp.MustCompile(`^reshard |redis-cli .*--cluster `)
+var movesSlotsPattern = regexp.MustCompile(`^reshard |^remove-node |redis-cli .*--cluster `)
+
+// interruptedMove is the error of a command that has begun to move slots, and that a fault has stopped.
+type interruptedMove struct{ error }
+
+func (e interruptedMove) Unwrap() error { return e.error }
+
+type interruptedKey struct{}
+
+// playsInBackground reports whether a scenario must not wait for a line during which other lines were typed.
+func playsInBackground(ctx context.Context, text string) bool {
+	if ctx.Value(interruptedKey{}) != nil {
+		return movesSlotsPattern.MatchString(text)
+	}
+	return ctx.Value(terminalKey{}) != nil && movesSlotsPattern.MatchString(text) && !strings.HasPrefix(text, "remove-node ")
+}
 
 // finish gives the record of a command that has ended its final text. It removes a command without a text, and one that failed, since a
 // scenario would fail there. But a move during which a person did something else stays, and is played in the background.
@@ -64,7 +79,7 @@ func (t *typedLineLog) finish(ctx context.Context, typed TypedLine, text string,
 		}
 		t.faultCount -= countFaults(line)
 		switch {
-		case i < len(t.lines)-1 && ctx.Value(terminalKey{}) != nil && movesSlotsPattern.MatchString(text):
+		case i < len(t.lines)-1 && playsInBackground(ctx, text):
 			t.lines[i].Line = strings.TrimSuffix(text, backgroundMark) + backgroundMark
 		case failed || text == "":
 			t.lines = slices.Delete(t.lines, i, i+1)
@@ -91,7 +106,7 @@ func (l *Lab) TypedFaults() int {
 func (l *Lab) Scenario() Scenario {
 	l.typedLines.mu.Lock()
 	defer l.typedLines.mu.Unlock()
-	return Scenario{Name: l.topology.Text, Lines: append([]TypedLine(nil), l.typedLines.lines...), End: l.Clock().Now().Sub(l.typedLines.labStartedAt)}
+	return Scenario{Name: l.roster.Text(), Lines: append([]TypedLine(nil), l.typedLines.lines...), End: l.Clock().Now().Sub(l.typedLines.labStartedAt)}
 }
 
 // redisCommandsOf returns the Redis commands of a line, by connection.

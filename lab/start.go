@@ -50,7 +50,7 @@ const CAFile = certs.CAFile
 //
 // Programs outside of the test find ca.crt, redis.crt and redis.key in the folder of [Lab.Dir]. Nodes also accept clients without a
 // certificate, unless tls-auth-clients says otherwise.
-func WithTLS() Option { return func(l *Lab) { l.topology.TLS = true } }
+func WithTLS() Option { return func(l *Lab) { l.roster.SetTLS(true) } }
 
 // CertifiedAs adds host names or IP addresses to the certificate of [WithTLS], for clients that reach the nodes under other names than
 // localhost and 127.0.0.1.
@@ -75,9 +75,8 @@ func Start(ctx context.Context, t Topology, b Backend, opts ...Option) (*Lab, er
 		return nil, fmt.Errorf("starting lab %q: there is no backend to run it on", t.Name)
 	}
 	life, stop := context.WithCancel(context.Background())
-	l := &Lab{
-		backend: b, topology: Topology{Name: t.Name, Text: t.Text, TLS: t.TLS}, ctx: life, cancel: stop,
-	}
+	l := &Lab{backend: b, ctx: life, cancel: stop}
+	l.roster.Describe(t.Name, t.Text, t.TLS)
 	l.ledger.Store(new(Ledger))
 	l.faults.isStrict = isStrictRun()
 	for _, o := range opts {
@@ -86,7 +85,7 @@ func Start(ctx context.Context, t Topology, b Backend, opts ...Option) (*Lab, er
 	l.makeParts()
 	if l.startMoment != nil {
 		t, l.password = l.startMoment.state.Topology, l.startMoment.state.Password // which is in the topology already
-		l.topology = Topology{Name: t.Name, Text: t.Text}
+		l.roster.Describe(t.Name, t.Text, false)
 	} else if l.password != "" {
 		t = Topology(t.plan().WithPassword(l.password))
 	}
@@ -116,8 +115,12 @@ func (l *Lab) start(ctx context.Context, t Topology) error {
 	if err := lockFolders(l, t.Nodes...); err != nil {
 		return err
 	}
-	if l.topology.TLS {
-		var err error
+	isFree := func(port int) bool { return can.OwnPorts || netfault.PortIsFree(port) }
+	t, err := withKeptMembers(l, t, isFree)
+	if err != nil {
+		return err
+	}
+	if l.Topology().TLS {
 		if l.clientTLS, err = certs.Create(l.dir, append(t.plan().IPsToCertify(), l.certHosts...)); err != nil {
 			return say.Errorf("making certificates: %w", "创建证书：%w", err)
 		}
@@ -136,7 +139,6 @@ func (l *Lab) start(ctx context.Context, t Topology) error {
 	if err != nil {
 		return err
 	}
-	isFree := func(port int) bool { return can.OwnPorts || netfault.PortIsFree(port) }
 	t = Topology(t.plan().WithAvailablePorts(isFree))
 	for _, s := range t.Nodes { // all have an address before any is started
 		if _, err := l.registerNode(ctx, s); err != nil {

@@ -21,7 +21,25 @@ const reportInterval = 500 * time.Millisecond
 // startProgram starts the program that writes. It also starts to report on all loads that run.
 func startProgram(_ context.Context, r *kit.Run) error {
 	reportLoads(r)
+	writeAgainAfterResets(r)
 	return r.Lab.Load(lab.LoadWrites, lab.ScenarioWritesPerSecond)
+}
+
+// writeAgainAfterResets starts the program that writes after each reset, which ends all loads.
+func writeAgainAfterResets(r *kit.Run) {
+	handled, _ := r.Lab.Resets()
+	r.Background(func(ctx context.Context) {
+		for r.Sleep(ctx, reportInterval) == nil {
+			resets, isUnderWay := r.Lab.Resets()
+			if resets == handled || isUnderWay {
+				continue
+			}
+			handled = resets
+			if r.Lab.WriteLoad().Kind == "" { // otherwise the learner or a scenario has chosen a rate
+				_ = r.Lab.Load(lab.LoadWrites, lab.ScenarioWritesPerSecond) // fails only if the lab has closed
+			}
+		}
+	})
 }
 
 // reportLoads reports on all loads that run, for as long as the lab does.

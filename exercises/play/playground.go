@@ -67,6 +67,9 @@ func replayActions(ctx context.Context, l *lab.Lab, s lab.Scenario) error {
 func (s Script) rewindTo(m *lab.Moment) kit.Exercise {
 	ex := s.newPlayground(func(ctx context.Context, r *kit.Run) error {
 		reportLoads(r)
+		if s.Program == nil {
+			writeAgainAfterResets(r)
+		}
 		return s.restartProgram(ctx, r)
 	})
 	ex.From = m

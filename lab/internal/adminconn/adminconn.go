@@ -27,6 +27,9 @@ type Conn struct {
 	login  Login // without a password when the node has none
 	others otherLogins
 
+	laterLogins   func() []Login // see OrLogInWith; nil for none
+	hasNoPassword bool           // the node has taken the connection without its login
+
 	mu      sync.Mutex // held for a moment only, never across I/O
 	netConn net.Conn
 	closed  bool
@@ -97,6 +100,12 @@ func (a *Conn) connect(ctx context.Context) (net.Conn, error) {
 	replies, err := a.roundTrip(ctx, c, commands)
 	if len(replies) > 0 && view.RefusalOf(replies[0].Text) == view.RefusedMaxClients {
 		err = RefusedError{replies[0].Err()} // the node says so before it closes the connection
+	}
+	if err == nil {
+		a.hasNoPassword = replies[0].Err() != nil && !needsLogin(lists.Last(replies))
+	}
+	if err == nil && a.laterLogins != nil && needsLogin(lists.Last(replies)) {
+		err = a.logInAgain(ctx, c)
 	}
 	if err != nil {
 		a.disconnect()

@@ -2,9 +2,12 @@ package adminconn
 
 import (
 	"context"
+	"net"
 	"slices"
 	"strings"
 
+	"redislab/lab/internal/lists"
+	"redislab/lab/netfault"
 	"redislab/lab/view"
 	"redislab/node/resp"
 )
@@ -101,4 +104,51 @@ func (a *Conn) retryWithOtherLogins(
 		a.disconnect() // the next connection has the old login, whose permissions may come back
 	}
 	return denied, nil
+}
+
+// OrLogInWith makes the connection try the listed logins if the node refuses its own. That happens before it sends any
+// command, so no command runs twice. OrLogInWith returns a.
+func (a *Conn) OrLogInWith(list func() []Login) *Conn {
+	a.laterLogins = list
+	return a
+}
+
+func needsLogin(reply resp.Value) bool {
+	return reply.Err() != nil && view.RefusalOf(reply.Text) == view.RefusedLogin
+}
+
+// logInAgain tries the default user's passwords first, since another user may lack permissions. If no login works,
+// the node's replies will say so.
+func (a *Conn) logInAgain(ctx context.Context, c net.Conn) error {
+	var defaults, others []Login
+	for _, login := range a.laterLogins() {
+		switch {
+		case login == a.login:
+		case login.User == "" || login.User == "default":
+			defaults = lists.AppendNew(defaults, Login{Password: login.Password})
+		default:
+			others = lists.AppendNew(others, login)
+		}
+	}
+	logins := slices.Concat(defaults, others)
+	for _, login := range logins[:min(len(logins), maxLogins)] {
+		replies, err := a.roundTrip(ctx, c, [][]string{login.command(), {"CLIENT", "SETNAME", netfault.LabEnd}})
+		if err != nil {
+			return err
+		}
+		if replies[0].Err() == nil {
+			a.login = login
+			return nil
+		}
+	}
+	return nil
+}
+
+// WorkingLogin connects, and returns the login that the node has accepted. It is empty if the node needs none. If the
+// node doesn't answer, or accepts no login, it is the connection's own.
+func (a *Conn) WorkingLogin(ctx context.Context) Login {
+	if _, err := a.send(ctx, nil); err == nil && a.hasNoPassword {
+		return Login{}
+	}
+	return a.login
 }

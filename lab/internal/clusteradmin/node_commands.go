@@ -8,6 +8,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab/backend"
+	"redislab/lab/internal/adminconn"
 	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 	"redislab/lab/view"
@@ -54,11 +55,18 @@ func CheckEmpty(ctx context.Context, n Node) error {
 	return nil
 }
 
-// Admin returns the node as node/clusteradmin takes it.
+// Admin returns the node as node/clusteradmin takes it. If the node has a method Login, that replaces the password of
+// its spec.
 func Admin(n Node) admin.Node {
 	a := admin.Node{Name: n.ID(), ID: n.ClusterID(), Host: n.Host(), Port: n.Port(), Version: n.Version()}
-	if password := n.Spec().Password(); password != "" {
-		a.Auth = []string{"AUTH", password}
+	login := adminconn.Login{Password: n.Spec().Password()}
+	if changed, ok := n.(interface{ Login() adminconn.Login }); ok {
+		login = changed.Login()
+	}
+	if login.User != "" {
+		a.Auth = []string{"AUTH2", login.User, login.Password}
+	} else if login.Password != "" {
+		a.Auth = []string{"AUTH", login.Password}
 	}
 	a.Send = func(ctx context.Context, commands ...[]string) ([]resp.Value, error) { return send(ctx, n, commands) }
 	return a

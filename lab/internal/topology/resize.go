@@ -144,3 +144,16 @@ func (t Plan) clusterHeir(master string) string {
 	}
 	return lists.First(t.Nodes, func(s backend.NodeSpec) bool { return s.Cluster && s.Follows == "" }).ID
 }
+
+// MaxNodes is the largest number of nodes that a topology's text, or the command new-node, gives a lab.
+const MaxNodes = maxNodes
+
+// WithMaster returns the topology with a data node as the master of its group, outside of a cluster. If there is no
+// such node, it changes nothing.
+func (t Plan) WithMaster(id string) Plan {
+	t = t.Clone()
+	if nodes := t.GroupOf(id).Nodes; slices.Index(nodes, id) > 0 {
+		t.replaceMaster(nodes[0], id)
+	}
+	return t
+}

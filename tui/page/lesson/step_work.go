@@ -135,6 +135,7 @@ func (m *stepModel) runLabCommand(text string) tea.Cmd {
 	m.text.writeCommand(c)
 	return m.startCommand(func(ctx context.Context, s Session) operationDoneMsg {
 		done := operationDoneMsg{command: text}
+		ctx = lab.WithTerminal(ctx, lab.Terminal{Lang: lang}) // so that it is answered and recorded like a typed line
 		if done.Reply, done.Err = s.RunLabCommand(ctx, text); done.Err != nil {
 			done.Reply = "(error) " + say.In(lang, done.Err)
 		}
