@@ -149,7 +149,10 @@ func (m *SlotMove) stop(ctx context.Context, done Moved, cause error) (Moved, er
 		}
 		text = say.Textf("%s. To close them, run `%s`", "%s。运行 `%s` 可以完成这些槽的迁移", text, command)
 	}
-	return done, say.Errorf("%s. Cause: %w", "%s。原因：%w", text, interruptedMove{cause})
+	if done.Slots > 0 || len(open) > 0 {
+		cause = interruptedMove{cause}
+	}
+	return done, say.Errorf("%s. Cause: %w", "%s。原因：%w", text, cause)
 }
 
 // publishStop publishes that a Move has ended early, and returns the event's text.

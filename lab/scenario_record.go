@@ -58,18 +58,12 @@ type interruptedMove struct{ error }
 
 func (e interruptedMove) Unwrap() error { return e.error }
 
+// interruptedKey marks the context of a command that has ended with an interruptedMove.
 type interruptedKey struct{}
 
-// playsInBackground reports whether a scenario must not wait for a line during which other lines were typed.
-func playsInBackground(ctx context.Context, text string) bool {
-	if ctx.Value(interruptedKey{}) != nil {
-		return movesSlotsPattern.MatchString(text)
-	}
-	return ctx.Value(terminalKey{}) != nil && movesSlotsPattern.MatchString(text) && !strings.HasPrefix(text, "remove-node ")
-}
-
 // finish gives the record of a command that has ended its final text. It removes a command without a text, and one that failed, since a
-// scenario would fail there. But a move during which a person did something else stays, and is played in the background.
+// scenario would fail there. But a move that a fault has interrupted stays, as does one during which a person did something
+// else. Both are played in the background.
 func (t *typedLineLog) finish(ctx context.Context, typed TypedLine, text string, failed bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -78,8 +72,9 @@ func (t *typedLineLog) finish(ctx context.Context, typed TypedLine, text string,
 			continue
 		}
 		t.faultCount -= countFaults(line)
+		overlaps := i < len(t.lines)-1 && ctx.Value(terminalKey{}) != nil && !strings.HasPrefix(text, "remove-node ")
 		switch {
-		case i < len(t.lines)-1 && playsInBackground(ctx, text):
+		case (overlaps || ctx.Value(interruptedKey{}) != nil) && movesSlotsPattern.MatchString(text):
 			t.lines[i].Line = strings.TrimSuffix(text, backgroundMark) + backgroundMark
 		case failed || text == "":
 			t.lines = slices.Delete(t.lines, i, i+1)

@@ -358,7 +358,9 @@ func (tr *trial) interrupt(s situation) {
 	err := tr.accept(<-done)
 	_ = tr.accept(struck)
 
-	isStop := func(e lab.Event) bool { return e.Kind == lab.EventMoveStopped }
+	isStop := func(e lab.Event) bool { // it has moved or opened some slots
+		return e.Kind == lab.EventMoveStopped && (e.Fields["slots"] != "0" || e.Fields["first"] != "")
+	}
 	if err != nil && slices.ContainsFunc(tr.lab.Events()[firstEvent:], isStop) {
 		tr.score.add("interrupted a move of slots")
 		tr.recorded = append(tr.recorded, line)
