@@ -29,7 +29,8 @@ type Option func(*Lab)
 // Dir puts the nodes' folders below dir instead of into a temporary folder, and Close leaves them there. Before that, Close lets running
 // and paused nodes save their data as their save points say, while the faults are still in force.
 // Another lab that starts in dir finds the data again, and its masters are those that
-// sentinels or a cluster had chosen. It can't start while a running lab uses the folder of one of its nodes.
+// sentinels or a cluster had chosen. If it asks for the same nodes, it has what new-node and remove-node made of them.
+// It can't start while a running lab uses the folder of one of its nodes.
 //
 // If a start would erase writes that only a replica has, it first copies that node's files to the subfolder before-start.
 // A master that is only behind its replica then starts with the replica's data. An event of the kind

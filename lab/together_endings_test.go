@@ -3,6 +3,7 @@ package lab_test
 import (
 	"context"
 	"errors"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -26,6 +27,7 @@ func (tr *trial) end() {
 	}
 	if tr.keptDir != "" {
 		endings = append(endings, slices.Repeat([]string{"reopen"}, 8)...)
+		endings = append(endings, "open a copy", "open a copy")
 	}
 	ending := tr.pick(endings...)
 	tr.note("# %s", ending)
@@ -36,7 +38,9 @@ func (tr *trial) end() {
 	}
 	switch ending {
 	case "reopen":
-		tr.reopen()
+		tr.reopen(tr.keptDir)
+	case "open a copy":
+		tr.openCopy()
 	case "reset":
 		tr.reset()
 	case "rewind":
@@ -82,9 +86,23 @@ func (tr *trial) closeLab() error {
 	return err
 }
 
-func (tr *trial) reopen() {
+// openCopy starts from what `up --dir` copies before it repairs. A real server can't be copied while its disk fails.
+func (tr *trial) openCopy() {
+	dir := filepath.Join(tr.keptDir, "before-repair")
+	err := tr.lab.CopyData(tr.t.Context(), dir)
+	if err != nil && (tr.isHealthy || !tr.lab.Backend().Capabilities().RealRedis) {
+		tr.fail("the lab can't be saved", "CopyData: %v", err)
+	}
+	if err == nil {
+		tr.reopen(dir)
+	}
+}
+
+// reopen closes the lab, and starts the next one in dir.
+func (tr *trial) reopen(dir string) {
 	before, served := tr.survivors(), tr.served()
 	closeErr := tr.closeLab()
+	tr.keptDir = dir
 	tr.open(tr.newBackend())
 	tr.recorded, tr.isContinued = nil, true
 	warnings := lists.Filter(tr.lab.Events(), func(e lab.Event) bool { return e.Kind == view.EventKeptData })

@@ -4,7 +4,7 @@ package lab_test
 // (together_play_test.go). It then reopens, rewinds, resets or replays that lab (together_endings_test.go), and does
 // all of that once more. The judge (together_judge_test.go) reads the nodes' memory and files itself.
 //
-//	make test PKG=./lab TESTFLAGS='-run TestFeaturesTogether$$ -seeds 5001-6000 -v'
+//	make test PKG=./lab TESTFLAGS='-run TestFeaturesTogether$$ -seeds 5001-6000 -v -timeout 0'
 
 import (
 	"flag"

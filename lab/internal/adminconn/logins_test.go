@@ -43,3 +43,15 @@ func TestLoginsThatFailedAreTriedAgainOnlyAfterAChange(t *testing.T) {
 	logins = []adminconn.Login{{User: "ann", Password: "b"}}
 	ask("INFO x; AUTH ann b; INFO x")
 }
+
+func TestALaterLoginComesBeforeTheCommand(t *testing.T) {
+	s := testkit.NewServer(t, testkit.Replies{
+		"client": testkit.Raw("-NOAUTH no\r\n"), "auth": testkit.Raw("-WRONGPASS no\r\n"), "auth new": "OK", "incr": "1",
+	})
+	logins := []adminconn.Login{{User: "ann", Password: "a"}, {Password: "old"}, {Password: "new"}}
+	conn := adminconn.New(s.Dial, "old").OrLogInWith(func() []adminconn.Login { return logins })
+	_, err := conn.Do(t.Context(), []string{"INCR", "k"})
+	testkit.Must(t, err)
+	testkit.Equal(t, "commands", s.Received(), "AUTH old; CLIENT SETNAME lab; AUTH new; CLIENT SETNAME lab; INCR k")
+	testkit.Equal(t, "login", conn.WorkingLogin(t.Context()), adminconn.Login{Password: "new"})
+}

@@ -28,7 +28,7 @@ func CheckRoom(plan topology.Plan, r Request, usedNames []string) error {
 		return say.Errorf("the lab has %d nodes, which is the most that it can run",
 			"实验环境已有 %d 个节点，达到了上限", len(plan.Nodes))
 	}
-	if slices.Contains(slices.Concat(usedNames, plan.Places(), []string{view.EndpointEnd}), r.ID) {
+	if slices.Contains(slices.Concat(usedNames, plan.Places(), []string{"endpoint"}), r.ID) {
 		return say.Errorf("the name %s is or was in use: choose another one, such as %s",
 			"名称 %s 已被使用过：请换一个，例如 %s", r.ID, topology.NextID(r.Role, usedNames))
 	}

@@ -20,11 +20,12 @@ import (
 // Record is what new-node and remove-node have changed in a kept folder, in this lab and in earlier ones. Until Open,
 // it records nothing. It is safe for concurrent use.
 type Record struct {
-	mu    sync.Mutex
-	dir   string
-	asked topology.Plan
-	now   changes
-	past  map[Change]bool // of earlier labs, until this lab asks for them again
+	mu         sync.Mutex
+	dir        string
+	asked      topology.Plan
+	now        changes
+	isUnusable bool            // the file, until it is replaced
+	past       map[Change]bool // of earlier labs, until this lab asks for them again
 }
 
 // changes are the members as they are recorded. They lack what AddNode and RemoveNode have done.
@@ -64,6 +65,7 @@ func (r *Record) Open(dir string, asked topology.Plan) (plan topology.Plan, noti
 	r.dir, r.asked, r.past = dir, asked.Clone(), map[Change]bool{}
 	r.now = changes{plan: asked.Clone(), addedAs: map[string]view.Role{}}
 	if err := r.load(); err != nil {
+		r.isUnusable = true
 		text := say.Textf("the lab starts without the changes in %s, which it can't use: %s",
 			"无法使用 %s，实验环境启动时不会应用其中记录的节点增减：%s", filepath.Join(dir, FileName), err)
 		notices = append(notices, Notice{Text: text})
@@ -203,15 +205,15 @@ func (r *Record) change(id string, edit func(*changes)) error {
 	if err := r.save(r.dir, c); err != nil {
 		return err
 	}
-	r.now = c
+	r.now, r.isUnusable = c, false
 	maps.DeleteFunc(r.past, func(earlier Change, _ bool) bool { return earlier.ID == id })
 	return nil
 }
 
-// save replaces this start's part of the file in dir. It keeps a copy of a file that it can't read.
+// save replaces this start's part of the file in dir. It keeps a copy of a file that it can't use.
 func (r *Record) save(dir string, c changes) error {
 	f, err := readFile(dir)
-	if err != nil {
+	if err != nil || r.isUnusable {
 		if err := seal.BackUp(filepath.Join(dir, FileName)); err != nil {
 			return recordingError(dir, err)
 		}

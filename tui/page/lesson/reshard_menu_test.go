@@ -1,9 +1,12 @@
 package lesson_test
 
 import (
+	"strings"
 	"testing"
+	"time"
 
 	"redislab/lab/inproc"
+	"redislab/node/testset"
 )
 
 func TestMenuMovesSlotsWithTheirKeys(t *testing.T) {
@@ -16,6 +19,19 @@ func TestMenuMovesSlotsWithTheirKeys(t *testing.T) {
 		p.press("1").wantText("reshard 3000 node-2 node-1 over 15s")
 		if moved := keysOfNode1() - before; moved < 500 {
 			t.Errorf("node-1 got %d keys, want at least 500", moved)
+		}
+	})
+}
+
+func TestScenarioKeepsAMenusMoveThatAKillHasStopped(t *testing.T) {
+	testset.All.Only(t)
+	inproc.Bubble(t, func(t *testing.T) {
+		r := newResizer(t, "cluster")
+		r.press("/f", "e", "2")
+		time.AfterFunc(5*time.Second, func() { _ = r.session.Lab().Do(t.Context(), "kill node-2") })
+		r.press("1").wantText("stopped after")
+		if saved := r.session.Scenario().String(); !strings.Contains(saved, "reshard 3000 node-2 node-1 over 15s &\n") {
+			t.Errorf("the scenario lacks the reshard:\n%s", saved)
 		}
 	})
 }
