@@ -188,7 +188,7 @@ func commandDraws() map[string]commandDraw {
 		"dataset": {1, staysHealthy, node(servesData, "1mb")},
 
 		"plan":       {1, staysHealthy, always("0 a b c")},
-		"add-node":   {30, staysHealthy, node(isOutsider)},
+		"add-node":   {30, staysHealthy, situation.addNode},
 		"del-node":   {5, disturbs, func(s situation) string { return onlyIf(s.IsCluster(), node(isReplica)(s)) }},
 		"reshard":    {16, staysHealthy, situation.reshard},
 		"open-slot":  {6, disturbs, situation.openSlot},
@@ -241,6 +241,11 @@ func (s situation) newNode() string {
 		role = "sentinel-of"
 	}
 	return words(role, s.any(s.takesWrites))
+}
+
+// addNode needs a cluster to join: its last node knows no others either.
+func (s situation) addNode() string {
+	return onlyIf(s.any(s.takesWrites) != "", words(s.any(isOutsider)))
 }
 
 func (s situation) removeNode() string {

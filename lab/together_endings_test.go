@@ -193,7 +193,11 @@ func (tr *trial) continueAt(m *lab.Moment) {
 	if !slices.Equal(states(), statesBefore) {
 		tr.fail("a moment changes the nodes' states", "got %v, want %v", states(), statesBefore)
 	}
-	if lost := before.without(tr.survivors(), tr.deleted); len(lost) > 0 {
+	lost := before.without(tr.survivors(), tr.deleted)
+	if tr.lab.Backend().Capabilities().RealRedis { // it restarts from its files, and a full resync erases a replica's own keys
+		lost = lost.without(tr.local)
+	}
+	if len(lost) > 0 {
 		tr.fail("a moment loses keys", "%v", lost)
 	}
 	if tr.isHealthy {

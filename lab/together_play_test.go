@@ -38,12 +38,13 @@ type trial struct {
 
 	keyCount int
 	deleted  keySet
+	local    keySet // written at replicas
 	frozen   map[string]keySet // the memory of paused nodes
 }
 
 func playTrial(t *testing.T, seed int, first lab.Backend, newBackend func() lab.Backend, score *togetherScore) {
 	tr := &trial{dice: dice{rand.New(rand.NewPCG(uint64(seed), 0))}, t: t, score: score, newBackend: newBackend}
-	tr.deleted, tr.frozen = keySet{}, map[string]keySet{}
+	tr.deleted, tr.local, tr.frozen = keySet{}, keySet{}, map[string]keySet{}
 	tr.topology = tr.drawTopology(first.Capabilities().SimulatedTime)
 	tr.note("topology %s", tr.topology)
 	if tr.oneIn(2) {
@@ -196,6 +197,7 @@ func (tr *trial) writeKeys() {
 		if s.IsCluster() {
 			key += view.KeyIn(s.SlotsOf(id)[0].First) // a hash tag
 		}
+		tr.local[key] = isReplica(s.Node(id))
 		if tr.must("@"+id+" SET "+key+" 1") == nil && tr.oneIn(6) {
 			_ = tr.must("@" + id + " SAVE") // so that a file has what the memory lacks
 			tr.deleted[key] = tr.must("@"+id+" DEL "+key) == nil
@@ -309,7 +311,8 @@ func (tr *trial) strandLastCopy(s situation) {
 	switch {
 	case s.has("replica-read-only=no") && tr.oneIn(2):
 		tr.keyCount++
-		_ = tr.must(fmt.Sprint("@", replica, " SET ", trialKeyPrefix, tr.keyCount, " 1"))
+		key := fmt.Sprint(trialKeyPrefix, tr.keyCount)
+		tr.local[key] = tr.must("@"+replica+" SET "+key+" 1") == nil
 		lines = lines[:1]
 	case tr.oneIn(3):
 		lines = append(lines, "restart "+replica)
@@ -332,7 +335,7 @@ func (tr *trial) interrupt(s situation) {
 	possible := lists.Filter([]string{
 		"new-node " + s.newNode(),
 		"remove-node " + s.removeNode(),
-		"add-node " + words(s.any(isOutsider)),
+		"add-node " + s.addNode(),
 		"reshard " + words("20", from, to, "over 3s"),
 		"reshard " + words("20", from, to, "over 3s"),
 	}, func(line string) bool { return !strings.Contains(line, missing) })
