@@ -95,7 +95,11 @@ func (n *Node) saveSnapshot(ctx context.Context, purpose momentPurpose) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, saveTimeout)
 	defer cancel()
-	conn := n.adminConn()
+	logins := n.knownLogins
+	if purpose == forCheckpoint { // the node would start without a password that its file lacks
+		logins = n.loginsInFile
+	}
+	conn := n.firstLoginConn().OrLogInWith(logins)
 	defer conn.Close()
 	if err := n.saveWhenIdle(ctx, conn); err != nil {
 		return say.Errorf("SAVE failed: %w", "SAVE 失败：%w", err)

@@ -87,6 +87,12 @@ func (n *Node) knownLogins() []adminconn.Login {
 			logins = append(logins, loginsInLine(typed)...)
 		}
 	}
+	slices.Reverse(logins)
+	return append(n.loginsInFile(), logins...)
+}
+
+// loginsInFile returns the logins of the node's configuration file, later lines first.
+func (n *Node) loginsInFile() (logins []adminconn.Login) {
 	for line := range confline.All(n.readConfig()) {
 		logins = append(logins, adminconn.LoginsIn(line.Words)...)
 	}

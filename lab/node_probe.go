@@ -27,7 +27,7 @@ func (p *prober) Close() error { p.conn.Close(); return nil }
 type Reply = resp.Value
 
 // Probe sends commands to the node in one pipeline, to show what clients get now. No fault affects it, and neither [Node.Errors] nor
-// [Node.Calls] counts it. An error reply is a value, not an error.
+// [Node.Calls] counts it. It also logs in with a password that was set later. An error reply is a value, not an error.
 func (n *Node) Probe(ctx context.Context, commands ...[]string) ([]Reply, error) {
 	if s := n.State(); s != StateUp {
 		return nil, stateErrorf("node %s is %s", "节点 %s %s", n.ID(), s)
