@@ -30,6 +30,7 @@ type trial struct {
 	lab      *lab.Lab
 	keptDir  string   // "" for a temporary folder
 	members  []string // that the lab should have
+	edited   []string // nodes that may have a data file which they haven't loaded
 	recorded []string // the lines that /w should save
 
 	isHealthy    bool // no fault is in force, so valid commands must succeed
@@ -258,7 +259,7 @@ func (tr *trial) command(line string, e effect) {
 
 func (tr *trial) removeNode(id string) {
 	run := tr.try
-	if tr.look().isRemovable(id) {
+	if tr.look().isRemovable(id) && !slices.Contains(tr.edited, id) {
 		run = tr.must
 	}
 	before := tr.holdings(tr.lab.MustNode(id))
@@ -317,6 +318,7 @@ func (tr *trial) strandLastCopy(s situation) {
 	case tr.oneIn(3):
 		lines = append(lines, "restart "+replica)
 	case tr.oneIn(2): // it starts empty, beside its snapshot
+		tr.edited = append(tr.edited, replica)
 		lines = append(lines, "echo 'appendonly yes' >> "+replica+"/redis.conf", "restart "+replica)
 	}
 	tr.disturb()
