@@ -39,7 +39,7 @@ type trial struct {
 
 	keyCount int
 	deleted  keySet
-	local    keySet // written at replicas
+	local    keySet            // written at replicas
 	frozen   map[string]keySet // the memory of paused nodes
 }
 
