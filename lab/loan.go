@@ -170,7 +170,7 @@ func (l *Lab) resetForLoan(ctx context.Context, nodes []NodeSpec) error {
 }
 
 func (l *Lab) resetUnjudged(ctx context.Context) error {
-	if err := l.checkResettable(); err != nil {
+	if err := checkResettable(l); err != nil {
 		return err
 	}
 	defer l.faults.log.NoteReset()

@@ -8,6 +8,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/inproc"
 	"redislab/lab/internal/testkit"
+	"redislab/lab/proc"
 	"redislab/node/testset"
 )
 
@@ -131,4 +132,22 @@ func TestScenarioKeepsAnInterruptedMove(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestRealRedisStartsFromACheckpointAfterARemoval(t *testing.T) {
+	testset.All.Only(t)
+	testset.Peer(t, "redis-server")
+	run := func(topology lab.Topology, opts ...lab.Option) *lab.Lab {
+		b, err := proc.Redis()
+		testkit.Must(t, err)
+		return lab.Run(t, topology, b, opts...)
+	}
+	l := run(lab.OneToMany(2))
+	doAll(t, l, "remove-node node-2", "@node-3 CONFIG REWRITE")
+	m := checkpointMoment(t, l)
+	testkit.Must(t, l.Close())
+	l = run(lab.Topology{}, lab.From(m))
+	testkit.Equal(t, "nodes", shortIDs(l), "1 3")
+	doAll(t, l, "reset")
+	testkit.Equal(t, "nodes after a reset", shortIDs(l), "1 2 3")
 }

@@ -5,8 +5,10 @@ import (
 	"context"
 	"errors"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 
 	"redislab/lab/internal/adminconn"
@@ -194,6 +196,10 @@ func (s *savedNode) readFile(name, path string, budget *sizeBudget) error {
 
 // writeFolder gives a node the saved files, and an empty log if it had one. oldDir is the folder of the saved lab.
 func (s savedNode) writeFolder(n *Node, oldDir string) error {
+	if config, ok := s.DiskFiles[nodeconf.FileName(n.spec)]; ok {
+		s.DiskFiles = maps.Clone(s.DiskFiles)
+		s.DiskFiles[nodeconf.FileName(n.spec)] = []byte(withOwnBindAddress(string(config), n.lease.Place()))
+	}
 	if err := s.writeFiles(n.dir, oldDir, n.lab.dir); err != nil || !s.HasLog {
 		return err
 	}
@@ -224,6 +230,20 @@ func (s savedNode) writeFiles(folder, oldDir, newDir string) error {
 		}
 	}
 	return nil
+}
+
+// innerBindPattern matches a line that binds a process to its loopback address behind the lab's proxy.
+var innerBindPattern = regexp.MustCompile(`(?m)^(bind(?:-source-addr)? +"?)(127\.0\.[1-9]\d*\.\d+)`)
+
+// withOwnBindAddress returns a saved configuration with the inner address that the node has in this lab. Processes get
+// these addresses in their order, so a removed node shifts them.
+func withOwnBindAddress(config string, place Place) string {
+	for _, d := range place.Directives {
+		if own := innerBindPattern.FindStringSubmatch(d.Name + " " + d.Value); own != nil {
+			return innerBindPattern.ReplaceAllString(config, "${1}"+own[2])
+		}
+	}
+	return config
 }
 
 // replaceDir returns a configuration that names newDir where it named oldDir, with or without quotes.

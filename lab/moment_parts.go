@@ -129,6 +129,7 @@ func (l *Lab) configsPart() statePart {
 	restore := func(m *Moment) {
 		for _, n := range l.Nodes() {
 			config := strings.ReplaceAll(m.state.Configs[n.ID()], m.state.Dir, l.dir)
+			config = withOwnBindAddress(config, n.lease.Place())
 			n.savedConfig.Store(&config)
 		}
 	}

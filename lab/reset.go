@@ -32,8 +32,7 @@ func (l *Lab) Reset(ctx context.Context) error {
 			"reset 会删除保存在 %s 中的数据：请在启动时不指定目录", l.dir)
 		return l.record(change("reset"), failsIfUnknown, err)
 	}
-	if err := l.roster.CheckResettable(); err != nil {
-		err = say.Errorf("can't reset, so nothing was erased: %w", "无法重置，没有清除任何数据：%w", err)
+	if err := checkResettable(l); err != nil {
 		return l.record(change("reset"), failsIfUnknown, err)
 	}
 	slips := l.slipsSinceReset()
@@ -43,6 +42,14 @@ func (l *Lab) Reset(ctx context.Context) error {
 		return errors.Join(slips, err)
 	}
 	return err
+}
+
+// checkResettable returns an error if a reset would erase the data, and then fail.
+func checkResettable(l *Lab) error {
+	if err := l.roster.CheckResettable(); err != nil {
+		return say.Errorf("can't reset, so nothing was erased: %w", "无法重置，没有清除任何数据：%w", err)
+	}
+	return nil
 }
 
 // Resets returns how many resets have begun, and whether the last one is still under way.
