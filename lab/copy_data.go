@@ -14,7 +14,8 @@ import (
 
 // CopyData gives each node a folder below dir with a copy of its files, except for its log. The snapshot in that copy
 // has what the node has in memory, even if the node is paused. Call it before [Lab.Settle], whose repairs can erase
-// data. A lab of the same topology can start from the copy, with [Dir], and serves the keys even if only a replica has them.
+// data. A lab of the same topology can start from the copy, with [Dir], and serves the keys even if only a replica
+// has them.
 //
 // Nodes outside of this process get SAVE. A paused one runs meanwhile, but is cut off from the other nodes.
 func (l *Lab) CopyData(ctx context.Context, dir string) error {

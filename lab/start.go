@@ -32,8 +32,8 @@ type Option func(*Lab)
 // sentinels or a cluster had chosen. If it asks for the same nodes, it has what new-node and remove-node made of them.
 // It can't start while a running lab uses the folder of one of its nodes.
 //
-// If a start would erase writes that only a replica has, it first copies that node's files to the subfolder before-start.
-// A master that is only behind its replica then starts with the replica's data. An event of the kind
+// If a start would erase writes that only a replica has, it first copies that node's files to the subfolder
+// before-start. A master that is only behind its replica then starts with the replica's data. An event of the kind
 // [view.EventKeptData] says so.
 func Dir(dir string) Option { return func(l *Lab) { l.dir = dir } }
 

@@ -143,7 +143,7 @@ func TestReconnectOverASlowLinkIsReported(t *testing.T) {
 		c := redis.NewClient(&redis.Options{Addr: n.Addr()})
 		l.Adopt(c)
 		news := c.Subscribe(t.Context(), "news")
-		defer news.Close()
+		defer func() { _ = news.Close() }()
 		news.Channel()
 		reconnect := func() {
 			testkit.Must(t, n.Kill())
@@ -166,7 +166,7 @@ func TestSweepNamesASkippedDelay(t *testing.T) {
 		l.Adopt(rdb)
 		_ = c.Run(func(ctx context.Context) error { return rdb.Set(ctx, "k", 1, 0).Err() })
 		news := rdb.Subscribe(t.Context(), "news")
-		defer news.Close()
+		defer func() { _ = news.Close() }()
 		news.Channel()
 		testkit.Must(t, l.Delay(sweep.ClientName, n.ID(), 50*time.Millisecond))
 		testkit.Must(t, n.Kill())

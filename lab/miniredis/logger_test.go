@@ -31,7 +31,7 @@ func TestGoRedisKeepsItsLogger(t *testing.T) {
 	s := miniredis.RunT(t)
 	s.Lab()
 	rdb := redis.NewClient(&redis.Options{Addr: s.Addr()})
-	defer rdb.Close()
+	defer func() { _ = rdb.Close() }()
 	before := lines.Load()
 	rdb.Expire(t.Context(), "k", 1) // go-redis logs that it rounds this up to a second
 	if lines.Load() == before {

@@ -27,6 +27,6 @@ func onOwnClock(deadline time.Time) time.Time {
 // machineTime is time.Now, but ignores simulated time.
 func machineTime() time.Time {
 	var now syscall.Timeval
-	_ = syscall.Gettimeofday(&now) // it fails only for a bad pointer
+	_ = syscall.Gettimeofday(&now)                              // it fails only for a bad pointer
 	return time.UnixMicro(int64(now.Sec)*1e6 + int64(now.Usec)) // the fields have other types on other systems
 }

@@ -50,18 +50,18 @@ func kernelWire(t *testing.T) wire {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { l.Close() })
+	t.Cleanup(func() { _ = l.Close() })
 	w := wire{listener: l, dial: func(ctx context.Context) (net.Conn, error) {
 		return new(net.Dialer).DialContext(ctx, "tcp", l.Addr().String())
 	}}
 	if w.client, err = w.dial(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { w.client.Close() })
+	t.Cleanup(func() { _ = w.client.Close() })
 	if w.server, err = l.Accept(); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { w.server.Close() })
+	t.Cleanup(func() { _ = w.server.Close() })
 	return w
 }
 
@@ -94,7 +94,7 @@ func (w wire) writeUntilError() (err error) {
 func (w wire) closeUnread(t *testing.T) {
 	send(t, w.client, "xy")
 	wantReceived(t, w.server, "x")
-	w.server.Close()
+	_ = w.server.Close()
 }
 
 func TestErrorsAreThoseOfRealSockets(t *testing.T) {
@@ -163,7 +163,7 @@ func TestKeepAliveNoticesAPowerLoss(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			defer c.Close()
+			defer func() { _ = c.Close() }()
 			send(t, c, "BLPOP")
 			time.Sleep(70 * time.Second) // two probes get an answer
 			p.fabric.PowerOff("m")

@@ -267,7 +267,8 @@ func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance
 
 // openProxies makes the node's public addresses lead to the process as soon as that answers, so that clients see it
 // load its data. It returns when the data is loaded.
-func (b *Backend) openProxies(ctx context.Context, p *process, spec lab.LaunchSpec) (proxies []*netfault.Proxy, err error) {
+func (b *Backend) openProxies(ctx context.Context, p *process, spec lab.LaunchSpec) ([]*netfault.Proxy, error) {
+	var proxies []*netfault.Proxy
 	reached, err := b.awaitPhase(ctx, p, spec, loading)
 	if err == nil && b.canFault {
 		proxies, err = b.forward(spec)
@@ -313,21 +314,22 @@ const acceptPollInterval = 3 * time.Millisecond
 
 // awaitPhase waits until the node has reached at least a phase, and returns the one it has. A frozen node counts as
 // serving.
-func (b *Backend) awaitPhase(ctx context.Context, p *process, spec lab.LaunchSpec, want startPhase) (startPhase, error) {
-	addr := b.innerAddr(spec.Addr)
+func (b *Backend) awaitPhase(ctx context.Context, p *process, s lab.LaunchSpec, want startPhase) (startPhase, error) {
+	addr := b.innerAddr(s.Addr)
 	t := time.NewTimer(0)
 	defer t.Stop()
 	slow := time.NewTicker(time.Second)
 	defer slow.Stop()
 	for {
-		reached := b.ping(ctx, addr, spec.TLS)
+		reached := b.ping(ctx, addr, s.TLS)
 		if reached >= want {
 			return reached, nil
 		}
 		t.Reset(acceptPollInterval)
 		select {
 		case <-p.Ended():
-			return reached, say.Errorf("the node's program ended at once: %w", "节点的程序一启动就退出了：%w", cmp.Or(p.Program.Err(), say.Errorf("exit status 0", "退出状态 0")))
+			exit := cmp.Or(p.Program.Err(), say.Errorf("exit status 0", "退出状态 0"))
+			return reached, say.Errorf("the node's program ended at once: %w", "节点的程序一启动就退出了：%w", exit)
 		case <-ctx.Done():
 			return reached, say.Errorf("the node's program does not answer on %s: %w", "节点的程序在 %s 上没有响应：%w", addr, ctx.Err())
 		case <-slow.C:

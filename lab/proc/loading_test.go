@@ -18,7 +18,7 @@ func TestClientsSeeARestartedServerLoad(t *testing.T) {
 	testkit.Must(t, err)
 	n := lab.Run(t, topology, realBackend(t)).MustNode("node-1")
 	client := redis.NewClient(&redis.Options{Addr: n.Addr(), MaxRetries: -1, Protocol: 2})
-	defer client.Close()
+	defer func() { _ = client.Close() }()
 	var pairs []string
 	for i := range 600 { // for half a minute of loading
 		pairs = append(pairs, strconv.Itoa(i), strings.Repeat("x", 1024))

@@ -68,12 +68,13 @@ func TestForeignFiles(t *testing.T) {
 		folder fs.FS
 		want   string
 	}{
-		"its snapshot":        {plain, folderOf("dump.rdb", saved, "temp-1.rdb", saved, "redis.conf", "port 1"), "[]"},
-		"a backup":            {plain, folderOf("backup", saved, "empty", empty), "[backup]"},
-		"an old AOF":          {plain, folderOf(base, empty, incr, command), "[" + incr + "]"},
-		"its former AOF":      {Running{Layout: plain.Layout, HasWrittenAOF: true}, folderOf(base, saved), "[]"},
-		"a skipped snapshot":  {withAOF, folderOf("dump.rdb", saved, base, empty, incr, command), "[dump.rdb]"},
-		"saved over":          {Running{Layout: withAOF.Layout, HasSaved: true}, folderOf("dump.rdb", saved, base, empty), "[]"},
+		"its snapshot":       {plain, folderOf("dump.rdb", saved, "temp-1.rdb", saved, "redis.conf", "port 1"), "[]"},
+		"a backup":           {plain, folderOf("backup", saved, "empty", empty), "[backup]"},
+		"an old AOF":         {plain, folderOf(base, empty, incr, command), "[" + incr + "]"},
+		"its former AOF":     {Running{Layout: plain.Layout, HasWrittenAOF: true}, folderOf(base, saved), "[]"},
+		"a skipped snapshot": {withAOF, folderOf("dump.rdb", saved, base, empty, incr, command), "[dump.rdb]"},
+		"saved over": {Running{Layout: withAOF.Layout, HasSaved: true},
+			folderOf("dump.rdb", saved, base, empty), "[]"},
 		"saved after the AOF": {withAOF, folderOf("dump.rdb", saved, base, testkit.Snapshot{MadeAt: 1}.String()), "[]"},
 		"an AOF from memory":  {withAOF, folderOf("dump.rdb", saved, base, saved), "[]"},
 	} {

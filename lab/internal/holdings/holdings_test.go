@@ -105,12 +105,14 @@ func TestAfterRestart(t *testing.T) {
 		next   NextStart
 		want   Copy
 	}{
-		"the snapshot is older":     {stopped, NextStart{MayHaveSnapshot: true, Loads: &older}, older},
-		"it loads another file":     {stopped, NextStart{MayHaveSnapshot: true, Loads: &Copy{}}, Copy{}},
-		"stopped, files unread":     {stopped, NextStart{MayHaveSnapshot: true}, memory},
-		"killed, files unread":      {Ending{HadSavePoints: true}, NextStart{MayHaveSnapshot: true}, unread},
-		"killed with an AOF":        {Ending{HadAOF: true}, NextStart{LoadsAOF: true, MayHaveAOF: true, Loads: &unread}, memory},
-		"on a full disk":            {Ending{HadAOF: true, HadDiskFault: true}, NextStart{LoadsAOF: true, MayHaveAOF: true}, unread},
+		"the snapshot is older": {stopped, NextStart{MayHaveSnapshot: true, Loads: &older}, older},
+		"it loads another file": {stopped, NextStart{MayHaveSnapshot: true, Loads: &Copy{}}, Copy{}},
+		"stopped, files unread": {stopped, NextStart{MayHaveSnapshot: true}, memory},
+		"killed, files unread":  {Ending{HadSavePoints: true}, NextStart{MayHaveSnapshot: true}, unread},
+		"killed with an AOF": {Ending{HadAOF: true},
+			NextStart{LoadsAOF: true, MayHaveAOF: true, Loads: &unread}, memory},
+		"on a full disk": {Ending{HadAOF: true, HadDiskFault: true},
+			NextStart{LoadsAOF: true, MayHaveAOF: true}, unread},
 		"appendonly was turned off": {Ending{HadAOF: true}, NextStart{MayHaveSnapshot: true, MayHaveAOF: true}, unread},
 	} {
 		if got := AfterRestart(memory, c.ending, c.next); got.Position != c.want.Position || got.Keys != c.want.Keys {

@@ -70,14 +70,15 @@ func TestProtect(t *testing.T) {
 		"a replica's own key":    {[]disk{saved("a", 100, "k")}, []disk{saved("a", 100, "k j"), writable}, erases, 1},
 		"no key of its own":      {[]disk{saved("a", 150, "k j")}, []disk{saved("a", 100, "k"), writable}, quiet, 2},
 
-		"AOFs with notes":      {[]disk{appended, noted("a", 50, 1)}, []disk{appended, noted("a", 100, 1)}, quiet, -1},
-		"AOFs with snapshots":  {[]disk{appended, saved("a", 150, "k")}, []disk{appended, saved("a", 100, "k")}, quiet, -1},
-		"AOFs, stale snapshot": {[]disk{appended, saved("a", 150, "k")}, []disk{saved("a", 100, "k"), appended}, mayErase, -1},
-		"a wiped AOF":          {[]disk{usesAOF}, []disk{appended, noted("a", 100, 1)}, replaces, -1},
-		"a snapshot for it":    {[]disk{usesAOF}, []disk{saved("a", 100, "k j")}, replaces, 2},
-		"no AOF for a master":  {nil, []disk{appended, noted("a", 100, 1)}, erases, 0},
-		"appendonly is new":    {[]disk{saved("a", 100, "k"), usesAOF}, nil, skips, 0},
-		"appendonly is back":   {[]disk{saved("a", 100, "k j"), noted("a", 100, 2), appended}, nil, skips, -1},
+		"AOFs with notes":     {[]disk{appended, noted("a", 50, 1)}, []disk{appended, noted("a", 100, 1)}, quiet, -1},
+		"AOFs with snapshots": {[]disk{appended, saved("a", 150, "k")}, []disk{appended, saved("a", 100, "k")}, quiet, -1},
+		"AOFs, stale snapshot": {[]disk{appended, saved("a", 150, "k")},
+			[]disk{saved("a", 100, "k"), appended}, mayErase, -1},
+		"a wiped AOF":         {[]disk{usesAOF}, []disk{appended, noted("a", 100, 1)}, replaces, -1},
+		"a snapshot for it":   {[]disk{usesAOF}, []disk{saved("a", 100, "k j")}, replaces, 2},
+		"no AOF for a master": {nil, []disk{appended, noted("a", 100, 1)}, erases, 0},
+		"appendonly is new":   {[]disk{saved("a", 100, "k"), usesAOF}, nil, skips, 0},
+		"appendonly is back":  {[]disk{saved("a", 100, "k j"), noted("a", 100, 2), appended}, nil, skips, -1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
@@ -128,7 +129,8 @@ func TestFollowsInACluster(t *testing.T) {
 		"unaware":   line("c", "slave", "a", 1, ""),
 		"resharded": line("d", "master", "-", 2, "99-200"),
 	})
-	for id, want := range map[string]string{"replaced": "promoted", "promoted": "", "unaware": "promoted", "resharded": ""} {
+	masters := map[string]string{"replaced": "promoted", "promoted": "", "unaware": "promoted", "resharded": ""}
+	for id, want := range masters {
 		testkit.Equal(t, "the master of "+id, f.TopOf(id), want)
 	}
 }
