@@ -7,7 +7,6 @@ import (
 
 	"redislab/lab/evidence/internal/address"
 	"redislab/lab/evidence/internal/report"
-	"redislab/lab/internal/holdings"
 	"redislab/lab/internal/kinds"
 	"redislab/lab/internal/runbook"
 	"redislab/lab/view"
@@ -15,10 +14,7 @@ import (
 
 // LabAdviser gives the next step for findings about a running lab. It chooses from the same procedures as a report,
 // but it also knows the faults in force, and what each node had when it last answered. The zero value is ready to use.
-type LabAdviser struct {
-	lab     runbook.Lab
-	readers map[string]*holdings.CachedReader // of the nodes that have ended
-}
+type LabAdviser struct{ lab runbook.Lab }
 
 // LabNode is what a lab knows of a node beyond its view.
 type LabNode struct {
@@ -78,6 +74,7 @@ func (a *LabAdviser) SeeNode(n view.NodeView, known LabNode, r *Report) {
 	if known.File != nil {
 		h.MayHaveSnapshot = h.MayHaveSnapshot || slices.Contains(known.Files, known.File.Value("dbfilename"))
 		h.MayHaveAOF = h.MayHaveAOF || slices.Contains(known.Files, known.File.Value("appenddirname"))
+		h.Folder, h.NextSetting = known.Folder, known.File.Value
 		h.LoadsAOF = known.File.read.Value("appendonly") == "yes"
 		if master := known.File.read.Setting("replicaof", "slaveof").Args; len(master) == 2 {
 			h.StartsAsReplicaOf = address.Join(master[0], master[1])
@@ -86,23 +83,7 @@ func (a *LabAdviser) SeeNode(n view.NodeView, known LabNode, r *Report) {
 	if r != nil && known.Settings != nil && r.state.ByKey[n.Addr] != nil {
 		h.Replied = report.ForRunbook(r.state.ByKey[n.Addr])
 	}
-	h.Loads = a.readFiles(n, known)
 	a.lab.SeeHost(n.ID, h)
-}
-
-// readFiles returns what a node that has ended would load, or nil.
-func (a *LabAdviser) readFiles(n view.NodeView, known LabNode) *holdings.Copy {
-	if !n.Ended() || known.Folder == nil || known.File == nil {
-		delete(a.readers, n.ID)
-		return nil
-	}
-	if a.readers == nil {
-		a.readers = map[string]*holdings.CachedReader{}
-	}
-	if a.readers[n.ID] == nil {
-		a.readers[n.ID] = new(holdings.CachedReader)
-	}
-	return a.readers[n.ID].Read(known.Folder, holdings.LayoutOf(known.File.Value))
 }
 
 // Advise returns a repair that is shown to lose no data, or else one with its cost, or else a command to look with.

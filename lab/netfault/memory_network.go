@@ -2,7 +2,6 @@ package netfault
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -17,6 +16,7 @@ import (
 	"redislab/lab/internal/peek"
 	"redislab/lab/internal/socket"
 	"redislab/lab/say"
+	"redislab/node/syserr"
 )
 
 const (
@@ -221,7 +221,7 @@ func (c *memConn) WriteDelayed(p []byte, delay time.Duration) (int, error) {
 	if err != nil && isClosed(c.closed) {
 		err = net.ErrClosed
 	}
-	if errors.Is(err, syscall.EPIPE) {
+	if syserr.Is(err, syscall.EPIPE) {
 		_, pending := c.in.peek()
 		if isFatal(pending) {
 			err = c.reportOnce(pending, err)
@@ -232,7 +232,7 @@ func (c *memConn) WriteDelayed(p []byte, delay time.Duration) (int, error) {
 
 // isFatal reports whether TCP has given up a connection with err.
 func isFatal(err error) bool {
-	return errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.ETIMEDOUT)
+	return syserr.Is(err, syscall.ECONNRESET) || syserr.Is(err, syscall.ETIMEDOUT)
 }
 
 // reportOnce does what Linux does with a fatal error: one read or write gets it, and all others get later.

@@ -103,7 +103,7 @@ func (f recordFile) write(dir string) error {
 		err = files.Rename(temp.Name(), filepath.Join(dir, FileName))
 	}
 	if err != nil {
-		return errors.Join(err, os.Remove(temp.Name()))
+		return errors.Join(err, files.Remove(temp.Name()))
 	}
 	return files.SyncDir(dir)
 }

@@ -1,6 +1,7 @@
 package runbook
 
 import (
+	"io/fs"
 	"slices"
 	"time"
 
@@ -27,8 +28,9 @@ type Host struct {
 	// These say how its next start goes.
 	MayHaveSnapshot, MayHaveAOF bool
 	LoadsAOF                    bool
-	StartsAsReplicaOf           string         // an address
-	Loads                       *holdings.Copy // nil if its files can't be read
+	StartsAsReplicaOf           string                   // an address
+	Folder                      fs.FS                    // of its data; nil if that can't be read
+	NextSetting                 func(name string) string // by its configuration file; set with Folder
 }
 
 // sighting is a node as it last answered.
@@ -41,6 +43,8 @@ type sighting struct {
 
 	hasEnded bool // that process, so the node has only its files
 	ending   holdings.Ending
+	files    holdings.CachedReader
+	loads    *holdings.Copy // what it would start with; nil if its files can't be read
 }
 
 // splitCount counts the acknowledged writes that only a replaced master has.
@@ -93,7 +97,7 @@ func (s *sighting) update(n view.NodeView) {
 	if n.RunID != s.RunID || n.Keys != s.Keys || n.Changes != s.Changes || n.Offset < s.dataOffset {
 		s.dataOffset = n.Offset
 	}
-	s.NodeView, s.hasEnded = n, false
+	s.NodeView, s.hasEnded, s.files = n, false, holdings.CachedReader{}
 }
 
 // endingOf returns how a node that has just ended has left its files.
@@ -118,7 +122,10 @@ func (l *Lab) SeeHost(id string, h Host) {
 	if h.Replied == nil {
 		h.Replied, h.Settings = s.host.Replied, s.host.Settings
 	}
-	s.host = h
+	s.host, s.loads = h, nil
+	if s.hasEnded && h.Folder != nil {
+		s.loads = s.files.Read(h.Folder, holdings.LayoutOf(h.NextSetting))
+	}
 }
 
 // Remedy is the next step in a lab.

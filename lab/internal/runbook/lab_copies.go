@@ -10,7 +10,7 @@ func (s *scene) covers(m, other *member) bool {
 	if m.last.hasEnded {
 		host := m.last.host
 		held = holdings.AfterRestart(held, m.last.ending, holdings.NextStart{
-			LoadsAOF: host.LoadsAOF, MayHaveSnapshot: host.MayHaveSnapshot, MayHaveAOF: host.MayHaveAOF, Loads: host.Loads,
+			LoadsAOF: host.LoadsAOF, MayHaveSnapshot: host.MayHaveSnapshot, MayHaveAOF: host.MayHaveAOF, Loads: m.last.loads,
 		})
 	}
 	return held.Keys > 0 && holdings.Has(held, s.copyAsSeenBy(m, other)) == holdings.Yes
