@@ -43,6 +43,7 @@ type Scope struct {
 	mu      sync.Mutex
 	test    testing.TB // nil for none
 	end     Mark
+	period  *period // since the latest mark; nil if there is none, or it has ended
 	closers []markedCloser
 	tasks   []*backgroundTask
 }
@@ -242,27 +243,28 @@ func LimitToDeadline(test testing.TB, limit time.Duration) time.Duration {
 const TimerOffset = 137 * time.Microsecond
 
 type backgroundTask struct {
-	mark   Mark
-	cancel context.CancelFunc
-	done   chan struct{}
-	err    error // set before done is closed
+	mark Mark
+	done chan struct{}
+	err  error // set before done is closed
 }
 
 // inBackgroundKey marks the context of a background task.
 type inBackgroundKey struct{}
 
-// StartTask runs f beside the test.
+// StartTask runs f beside the test. Its context outlasts f, since f may start goroutines that use it.
 func (s *Scope) StartTask(f func(ctx context.Context) error) {
-	ctx, cancel := context.WithCancel(context.WithValue(s.ctx, inBackgroundKey{}, true))
 	s.mu.Lock()
-	t := &backgroundTask{mark: s.end, cancel: cancel, done: make(chan struct{})}
+	ctx := s.ctx
+	if s.period != nil {
+		ctx = s.period.ctx
+	}
+	t := &backgroundTask{mark: s.end, done: make(chan struct{})}
 	// WaitForTasks may be reading the old slice.
 	s.tasks = append(slices.DeleteFunc(slices.Clone(s.tasks), (*backgroundTask).hasSucceeded), t)
 	s.mu.Unlock()
 	s.Go(func() {
 		defer close(t.done)
-		defer cancel()
-		t.err = f(ctx)
+		t.err = f(context.WithValue(ctx, inBackgroundKey{}, true))
 	})
 }
 

@@ -1,6 +1,7 @@
 package lifetime
 
 import (
+	"context"
 	"io"
 	"slices"
 )
@@ -14,18 +15,25 @@ type markedCloser struct {
 	mark Mark
 }
 
-// Mark returns the present moment.
+// period is the context of the tasks that begin after a mark.
+type period struct {
+	ctx    context.Context
+	cancel context.CancelFunc
+}
+
+// Mark returns the present moment. Call EndSince before the next Mark.
 func (s *Scope) Mark() Mark {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.end++
+	s.period = new(period)
+	s.period.ctx, s.period.cancel = context.WithCancel(s.ctx)
 	return s.end
 }
 
 // EndSince ends and forgets the tasks and closers that were added after a mark, except for the closers that stay.
 func (s *Scope) EndSince(m Mark, stays func(io.Closer) bool) {
 	for _, t := range s.takeTasks(m) {
-		t.cancel()
 		<-t.done
 	}
 	for _, c := range s.takeClosers(m) {
@@ -37,9 +45,14 @@ func (s *Scope) EndSince(m Mark, stays func(io.Closer) bool) {
 	}
 }
 
+// takeTasks also cancels them.
 func (s *Scope) takeTasks(m Mark) (taken []*backgroundTask) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if s.period != nil {
+		s.period.cancel()
+		s.period = nil
+	}
 	s.tasks, taken = cutAt(s.tasks, func(t *backgroundTask) bool { return t.mark >= m })
 	return taken
 }
