@@ -162,7 +162,8 @@ func (m *SlotMove) awaitSourceEpoch(ctx context.Context) error {
 		return err
 	}
 	return m.await(ctx, func(ctx context.Context) ([]say.Text, error) {
-		if known, err := clusteradmin.ClusterInfoNumber(ctx, m.To.loggedIn(), "cluster_current_epoch", 0); err != nil || known < claimed {
+		known, err := clusteradmin.ClusterInfoNumber(ctx, m.To.loggedIn(), "cluster_current_epoch", 0)
+		if err != nil || known < claimed {
 			return []say.Text{say.Textf("%s has not heard of the last move (%d of epoch %d, %v)",
 				"%s 还不知道上一次迁移（纪元 %d，应为 %d，%v）", m.To.ID(), known, claimed, err)}, nil
 		}

@@ -43,7 +43,8 @@ func (l *Lab) Load(kind LoadKind, perSecond int) error {
 func (l *Lab) startLoad(from load.State) {
 	ctx, stop := context.WithCancel(l.ctx)
 	o := &Observer{lab: l, clientName: ClientEnd, loadKind: from.Kind, stopLoad: stop}
-	o.generator = load.Start(ctx, loadHost{o, l.Ledger(), ctx}, from, l.Topology().loadShards(), len(l.observers.ofLoads()))
+	host := loadHost{o, l.Ledger(), ctx}
+	o.generator = load.Start(ctx, host, from, l.Topology().loadShards(), len(l.observers.ofLoads()))
 	l.observers.add(o)
 }
 

@@ -16,7 +16,8 @@ func TestAJobResizesAKeptFolderInEveryRun(t *testing.T) {
 	for i, c := range []resizeCase{
 		{"add and remove", "one-to-one", "new-node x replica-of master = x; new-node x replica-of master ! in use; " +
 			"new-node y replica-of master; wait-ready; remove-node y; remove-node node-2; remove-node node-2 ! node-2", "1 x"},
-		{"a cluster", "cluster:3,0", "new-node x = x; add-node x; reshard 5 node-1 x; new-node spare; wait-ready", "1 2 3 x spare"},
+		{"a cluster", "cluster:3,0", "new-node x = x; add-node x; reshard 5 node-1 x; new-node spare; wait-ready",
+			"1 2 3 x spare"},
 		{"sentinels", quickSentinel, "new-node s sentinel-of master; wait-ready; remove-node sentinel-1", "1 2 3 s2 s3 s"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -84,7 +85,8 @@ func TestARemovedSentinelIsForgottenForEveryMaster(t *testing.T) {
 	testset.All.Only(t)
 	topology := lab.Topology{Nodes: []lab.NodeSpec{
 		{ID: "node-1"}, {ID: "node-2", Follows: "node-1"}, {ID: "node-3"}, {ID: "node-4", Follows: "node-3"},
-	}}.WithSentinels(3, lab.Watch{Name: "a", Master: "node-1", Quorum: 2}, lab.Watch{Name: "b", Master: "node-3", Quorum: 3})
+	}}.WithSentinels(3,
+		lab.Watch{Name: "a", Master: "node-1", Quorum: 2}, lab.Watch{Name: "b", Master: "node-3", Quorum: 3})
 	inproc.Simulate(t, topology, func(t *testing.T, l *lab.Lab) {
 		testkit.Match(t, "answer", testkit.List(l.Exec(t.Context(), "remove-node sentinel-1")), "OK; …quorum of b…<nil>")
 		for _, n := range l.Sentinels() {

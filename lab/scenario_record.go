@@ -62,8 +62,8 @@ func (e interruptedMove) Unwrap() error { return e.error }
 type interruptedKey struct{}
 
 // finish gives the record of a command that has ended its final text. It removes a command without a text, and one that failed, since a
-// scenario would fail there. But a move that a fault has interrupted stays, as does one during which a person did something
-// else. Both are played in the background.
+// scenario would fail there. But a move that a fault has interrupted stays, as does one during which a person did
+// something else. Both are played in the background.
 func (t *typedLineLog) finish(ctx context.Context, typed TypedLine, text string, failed bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -101,7 +101,10 @@ func (l *Lab) TypedFaults() int {
 func (l *Lab) Scenario() Scenario {
 	l.typedLines.mu.Lock()
 	defer l.typedLines.mu.Unlock()
-	return Scenario{Name: l.roster.Text(), Lines: append([]TypedLine(nil), l.typedLines.lines...), End: l.Clock().Now().Sub(l.typedLines.labStartedAt)}
+	return Scenario{
+		Name: l.roster.Text(), Lines: append([]TypedLine(nil), l.typedLines.lines...),
+		End: l.Clock().Now().Sub(l.typedLines.labStartedAt),
+	}
 }
 
 // redisCommandsOf returns the Redis commands of a line, by connection.

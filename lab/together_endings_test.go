@@ -194,7 +194,8 @@ func (tr *trial) continueAt(m *lab.Moment) {
 		tr.fail("a moment changes the nodes' states", "got %v, want %v", states(), statesBefore)
 	}
 	lost := before.without(tr.survivors(), tr.deleted)
-	if tr.lab.Backend().Capabilities().RealRedis { // it restarts from its files, and a full resync erases a replica's own keys
+	// A real server restarts from its files, and a full resync erases a replica's own keys.
+	if tr.lab.Backend().Capabilities().RealRedis {
 		lost = lost.without(tr.local)
 	}
 	if len(lost) > 0 {

@@ -104,7 +104,8 @@ func (j Join) Notes(v view.View) (notes []say.Text) {
 // BanNote says that a node joins only after its ban.
 func BanNote(id string, left time.Duration) say.Text {
 	seconds := int((left + time.Second - 1) / time.Second)
-	return say.Textf("%s can't take slots yet: after CLUSTER FORGET, the other nodes ban it for 60 s, of which %d s are left",
+	return say.Textf(
+		"%s can't take slots yet: after CLUSTER FORGET, the other nodes ban it for 60 s, of which %d s are left",
 		"%s 还不能接收槽：CLUSTER FORGET 之后，其他节点会屏蔽它 60 秒，还剩 %d 秒", id, seconds)
 }
 

@@ -127,6 +127,7 @@ func ElectionWarnings(v view.View, id string) []say.Text {
 	if len(v.SlotsOf(id)) == 0 || left >= minElectorate {
 		return nil
 	}
-	return []say.Text{say.Textf("too few masters are left for an election (%d, %d needed), so no replica can replace a failed master",
+	return []say.Text{say.Textf(
+		"too few masters are left for an election (%d, %d needed), so no replica can replace a failed master",
 		"剩下的主节点太少，无法选举（只有 %d 个，需要 %d 个），主节点故障后不会有从节点接替", left, minElectorate)}
 }

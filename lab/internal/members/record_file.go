@@ -121,7 +121,8 @@ func (s start) planFor(asked topology.Plan) (topology.Plan, error) {
 	for _, m := range s.Members {
 		spec := specOf(slices.Concat(all.Nodes[len(asked.Nodes):], all.Nodes), m.ID) // it may have a removed node's name
 		spec.Follows, spec.Slots = m.Follows, m.Slots
-		spec.Alone = spec.Alone && !(m.AddedAs != "" && len(m.Slots) > 0) // it has inherited a place in the cluster
+		hasInheritedSlots := m.AddedAs != "" && len(m.Slots) > 0
+		spec.Alone = spec.Alone && !hasInheritedSlots
 		for i, w := range spec.Watches {
 			spec.Watches[i].Master = lists.First(m.Watches, func(o watch) bool { return o.Name == w.Name }).Master
 		}

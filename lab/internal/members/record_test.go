@@ -111,7 +111,8 @@ func TestAFileThatCantBeUsedIsNamedAndKept(t *testing.T) {
 	for text, want := range map[string]string{
 		`{"version": 2}`: "…it has version 2…",
 		`{"version": 1,`: "…unexpected end…",
-		`{"version": 1, "starts": [{"asked": [{"id": "node-1"}], "members": [{"id": "../a", "added_as": "replica"}]}]}`: "…use letters…",
+		`{"version": 1, "starts": [{"asked": [{"id": "node-1"}],
+			"members": [{"id": "../a", "added_as": "replica"}]}]}`: "…use letters…",
 	} {
 		dir := t.TempDir()
 		writeFile(t, text, dir, members.FileName)

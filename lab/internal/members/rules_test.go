@@ -30,7 +30,8 @@ func TestSpecFor(t *testing.T) {
 		{"cluster", "cut node-1 *", view.Replica, "node-1", "…a failover may replace node-1"},
 		{"cluster", "spare node-7", view.Replica, "node-7", "…node-7 is not in the cluster yet…"},
 	} {
-		s, err := sceneOf(t, planOf(t, c.topology), c.changes).SpecFor(members.Request{ID: "x", Role: c.role, Master: c.master})
+		request := members.Request{ID: "x", Role: c.role, Master: c.master}
+		s, err := sceneOf(t, planOf(t, c.topology), c.changes).SpecFor(request)
 		testkit.Match(t, fmt.Sprint(c), testkit.List(shapeOf(s), err), c.want)
 	}
 }
@@ -144,7 +145,8 @@ func TestHandingOver(t *testing.T) {
 
 func TestShares(t *testing.T) {
 	shares, err := members.Shares(sceneOf(t, topology.Cluster(3, 2), "").View, "node-1")
-	testkit.Match(t, "shares", testkit.List(shares, err), "[{node-2 [0-2729] [node-…]} {node-3 [2730-5460] [node-…]}], <nil>")
+	testkit.Match(t, "shares", testkit.List(shares, err),
+		"[{node-2 [0-2729] [node-…]} {node-3 [2730-5460] [node-…]}], <nil>")
 }
 
 func TestElectionWarnings(t *testing.T) {

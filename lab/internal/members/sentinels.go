@@ -89,7 +89,8 @@ func (s Scene) QuorumWarnings(id string) (warnings []say.Text) {
 			continue
 		}
 		if len(left) == 0 {
-			warnings = append(warnings, say.Textf("no sentinel is left to reach a quorum for %s, so nothing replaces that master",
+			warnings = append(warnings, say.Textf(
+				"no sentinel is left to reach a quorum for %s, so nothing replaces that master",
 				"已没有哨兵监控 %s，达不到 quorum，主节点故障后不会切换", g.Name))
 			continue
 		}
