@@ -105,6 +105,23 @@ func (a api) disturbances() (n int) {
 	return n
 }
 
+// awaitNoSuspects waits for the answers that the master owes the sentinels. On a fast clock, a short stall of the
+// machine makes those late, and Inspect then rightly sees a risk.
+func awaitNoSuspects(t *testing.T, l *lab.Lab) {
+	deadline := time.After(time.Minute)
+	for {
+		v, _ := l.DataRisks(t.Context()) // for its fresh view
+		if len(v.Suspects()) == 0 {
+			return
+		}
+		select {
+		case <-deadline:
+			t.Fatal("the sentinels still miss their master")
+		case <-time.After(10 * time.Millisecond):
+		}
+	}
+}
+
 func TestInspectOnlyReads(t *testing.T) {
 	const (
 		write    = "@node-1 SET k v; acked k; wait-ready; "
@@ -133,6 +150,9 @@ func TestInspectOnlyReads(t *testing.T) {
 		t.Run(c.lines, func(t *testing.T) {
 			a := serve(t, c.topology, control.Options{})
 			a.lab.MayBeEmpty(func() { a.do(strings.Split(c.lines, "; ")...) })
+			if strings.HasSuffix(c.lines, failover) {
+				awaitNoSuspects(t, a.lab)
+			}
 			before := a.disturbances()
 			got, err := a.Inspect(t.Context())
 			hasReason := (err == nil) == (c.reason == "") && strings.Contains(fmt.Sprint(err), c.reason)
