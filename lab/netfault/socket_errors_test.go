@@ -24,7 +24,6 @@ func describeError(err error) string {
 	}
 	text := fmt.Sprintf("%T", err)
 	if op, ok := err.(*net.OpError); ok {
-		//lint:ignore SA1019 clients still ask
 		text += fmt.Sprintf(" %s %s %q timeout=%t temporary=%t", op.Op, op.Net, op.Err, op.Timeout(), op.Temporary())
 	}
 	for _, target := range []error{
