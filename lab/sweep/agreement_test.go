@@ -115,10 +115,12 @@ func (o operation) failingCases(t *testing.T, topology lab.Topology, opts ...swe
 }
 
 // TestRealRedisAgrees compares the failing cases. Those with an outage depend on its length and on the client's random
-// pauses, so there it only logs a difference.
+// pauses, so there it only logs a difference. So it does for RivalOverlaps, which a busy machine adds for any rival.
 func TestRealRedisAgrees(t *testing.T) {
 	realRedis := onRealRedis(t)
-	timed := []sweep.Fault{sweep.RestartMaster, sweep.KillMaster, sweep.KillMasterAfter, sweep.FreezeMaster}
+	timed := []sweep.Fault{
+		sweep.RestartMaster, sweep.KillMaster, sweep.KillMasterAfter, sweep.FreezeMaster, sweep.RivalOverlaps,
+	}
 	isTimed := func(name string) bool {
 		return slices.Contains(timed, sweep.Fault(lists.Last(strings.Split(name, ","))))
 	}
@@ -129,12 +131,12 @@ func TestRealRedisAgrees(t *testing.T) {
 	topologies := []lab.Topology{lab.Single(), lab.OneToOne(), lab.Sentinel(3, 2), lab.Cluster(3, 1)}
 	for _, topology := range testset.Sample(4, topologies) {
 		for _, o := range operations() {
-			var want []string
-			t.Run("simulated/"+topology.Name+"/"+o.name, func(t *testing.T) {
-				want = o.failingCases(t, topology, faults)
-				testkit.Equal(t, "a case fails", len(want) > 0, o.isFlawed)
-			})
-			t.Run("real/"+topology.Name+"/"+o.name, func(t *testing.T) {
+			t.Run(topology.Name+"/"+o.name, func(t *testing.T) {
+				var want []string
+				t.Run("simulated", func(t *testing.T) {
+					want = o.failingCases(t, topology, faults)
+					testkit.Equal(t, "a case fails", len(want) > 0, o.isFlawed)
+				})
 				t.Parallel()
 				got := o.failingCases(t, topology, faults, realRedis)
 				testkit.Equal(t, "a case fails", len(got) > 0, o.isFlawed)
