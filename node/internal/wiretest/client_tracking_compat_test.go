@@ -87,13 +87,26 @@ func (p *clientGroup) step(line string) string {
 	for range 2 { // what the server sends at the end of an event loop round must come before the reply to the next PING
 		p.control.step(p.t, "ping", nil)
 	}
-	var b strings.Builder
-	if !p.waiting[who] {
-		p.collect(&b, who) // its command must be done before the others are asked
+	return p.collectAll(who)
+}
+
+// collectAll returns a line for each connection that has got something, beginning with the sender's.
+func (p *clientGroup) collectAll(sender byte) string {
+	// The sender is asked twice. A busy server may read the first PING in one batch with the command, and then answers
+	// it before the messages of that round.
+	got := map[byte][]string{}
+	for _, name := range []byte(string(sender) + groupConnNames) {
+		if p.conns[name] != nil && !p.waiting[name] {
+			got[name] = append(got[name], p.collect(name)...)
+		}
 	}
-	for i := range len(groupConnNames) {
-		if name := groupConnNames[i]; p.conns[name] != nil && !p.waiting[name] {
-			p.collect(&b, name)
+	var b strings.Builder
+	for _, name := range []byte(string(sender) + strings.ReplaceAll(groupConnNames, string(sender), "")) {
+		if p.anyOrder {
+			sortPushes(got[name])
+		}
+		if len(got[name]) > 0 {
+			fmt.Fprintf(&b, "%c: %s\n", name, strings.Join(got[name], " "))
 		}
 	}
 	return b.String()
@@ -109,8 +122,8 @@ func texts(argv [][]byte) (all []string) {
 // trackingFieldsPattern matches what INFO and CLIENT INFO say about tracking.
 var trackingFieldsPattern = regexp.MustCompile(`tracking_\w+:\d+|\bflags=\w+|\bredir=\S+`)
 
-// collect writes to b what a connection gets before the reply to a PING.
-func (p *clientGroup) collect(b *strings.Builder, name byte) {
+// collect returns what a connection gets before the reply to a PING.
+func (p *clientGroup) collect(name byte) []string {
 	c := p.conns[name]
 	if _, err := c.Write(resp.AppendCommand(nil, "ping", endMarker)); err != nil {
 		p.t.Fatal(err)
@@ -130,12 +143,7 @@ func (p *clientGroup) collect(b *strings.Builder, name byte) {
 		}
 		got = append(got, line)
 	}
-	if p.anyOrder {
-		sortPushes(got)
-	}
-	if len(got) > 0 {
-		fmt.Fprintf(b, "%c: %s\n", name, strings.Join(got, " "))
-	}
+	return got
 }
 
 // oneLine returns a reply in a form similar to that of the protocol.
