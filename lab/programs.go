@@ -117,6 +117,14 @@ func (h programHost) Refresh(ctx context.Context) { h.lab.pollAllNodes(ctx, refr
 
 func (h programHost) RealServer() string { return h.lab.backend.Capabilities().Server }
 
+func (h programHost) BusAddr(id string) string {
+	n := h.lab.Node(id)
+	if n == nil { // it has just been removed
+		return ""
+	}
+	return n.lease.Place().Bus
+}
+
 func (h programHost) SyncFiles() { h.lab.syncNodeFiles() }
 
 func (h programHost) EditConfig(id, redirect, text string) error {

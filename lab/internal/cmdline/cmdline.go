@@ -24,7 +24,10 @@ type Call struct {
 
 // Programs lists the programs that a line may start with.
 func Programs() []string {
-	return []string{"redis-cli", "redis-server", "redis-sentinel", "redis-check-aof", "redis-check-rdb", "cat", "ls", "echo", "printf"}
+	return []string{
+		"redis-cli", "redis-server", "redis-sentinel", "redis-check-aof", "redis-check-rdb",
+		"cat", "ls", "echo", "printf", "netstat",
+	}
 }
 
 const maxLoopRuns = 100
@@ -104,9 +107,8 @@ func adviceFor(program string) say.Text {
 	case "vi", "vim", "nano":
 		return say.Textf("To edit a node's file, press /o to open the node, and then e. Or type: echo LINE >> FILE",
 			"要编辑节点的配置文件，请按 /o 打开节点，然后按 e。也可以输入：echo 配置行 >> 文件")
-	case "ps", "netstat", "ss":
-		return say.Textf("To see whether a node runs, type: redis-cli -p node-1 ping",
-			"要检查节点是否在运行，请输入：redis-cli -p node-1 ping")
+	case "ps", "ss":
+		return say.Textf("To see which nodes run, type: netstat -tlnp", "要查看哪些节点在运行，请输入：netstat -tlnp")
 	case "pkill", "killall":
 		return say.Textf("Name the node instead: @lab kill NODE", "请改用节点名：@lab kill NODE")
 	case "redis-trib.rb":

@@ -51,7 +51,7 @@ func (p *process) run(ctx context.Context) error {
 	}
 	status, err := map[string]func(context.Context) (int, error){
 		"redis-cli": p.redisCLI, "redis-server": p.redisServer, "redis-sentinel": p.redisServer,
-		"redis-check-aof": p.checkFile, "redis-check-rdb": p.checkFile, "cat": p.cat, "ls": p.ls,
+		"redis-check-aof": p.checkFile, "redis-check-rdb": p.checkFile, "cat": p.cat, "ls": p.ls, "netstat": p.netstat,
 	}[p.Program](untilBrokenPipe)
 	isCancelled := untilBrokenPipe.Err() != nil
 	if isCancelled && ctx.Err() == nil {

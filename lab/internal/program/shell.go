@@ -1,4 +1,5 @@
-// Package program runs redis-cli, redis-server, the checkers of files, cat and ls so that they reach only a lab's nodes and files.
+// Package program runs redis-cli, redis-server, the checkers of files, cat, ls and netstat so that they reach only a
+// lab's nodes and files.
 //
 //	calls, err := cmdline.Parse("redis-cli -p node-2 role")
 //	out, err := program.NewShell(host, dir).Run(ctx, calls, program.Terminal{Home: node})
@@ -36,9 +37,10 @@ type Node interface {
 // Host is the lab in which programs run.
 type Host interface {
 	Nodes() []Node
-	Refresh(context.Context) // asks the nodes for their cluster IDs
-	SyncFiles()              // brings the lab's folder up to date
-	RealServer() string      // its name and release: "Valkey 8.0.1"; "" for our nodes
+	Refresh(context.Context)  // asks the nodes for their cluster IDs
+	SyncFiles()               // brings the lab's folder up to date
+	RealServer() string       // its name and release: "Valkey 8.0.1"; "" for our nodes
+	BusAddr(id string) string // "" outside of a cluster
 	EditConfig(id, redirect, text string) error
 	StartServer(ctx context.Context, id string, options []string, stdout, stderr io.Writer) (status int, err error)
 	// Dial connects as a client, or returns ErrForeign. With ownTLS, the caller does the handshake.
