@@ -171,7 +171,15 @@ func (f *upFlags) serve(cmd *cobra.Command, l *lab.Lab) error {
 		return waitForSignal(f.ctx, func() error { return json.NewEncoder(out).Encode(s.Info()) })
 	}
 	printContainers(f.ctx, cmd.ErrOrStderr(), l.Backend(), f.control.Lang) // scripts search stdout for nodes' names
-	return waitForSignal(f.ctx, func() error { return headless.PrintNodes(out, l, s, f.control.Lang) })
+	events, unsubscribe := l.Subscribe()
+	defer unsubscribe()
+	return waitForSignal(f.ctx, func() error {
+		err := headless.PrintNodes(out, l, s, f.control.Lang)
+		if err == nil && isTerminalFile(cmd.ErrOrStderr()) {
+			printLabChanges(f.ctx, cmd.ErrOrStderr(), l, events, f.control.Lang)
+		}
+		return err
+	})
 }
 
 // waitForSignal calls announce and waits until ctx ends. From then on, a signal is the normal end of the program.
