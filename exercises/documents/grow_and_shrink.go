@@ -95,25 +95,28 @@ func needBothKeys(ctx context.Context, r *kit.Run, l clusterkit.Layout) error {
 	return clusterkit.All(clusterkit.HasKey("foo", "bar"), clusterkit.HasKey("hello", "world"))(ctx, r, l)
 }
 
+func startSparesStep() kit.Step {
+	return kit.Step{
+		Name:     "spare",
+		Needs:    []kit.Need{expect.NoFaults, expect.Running(sixNodes()...), clusterkit.InClusterMode},
+		Do:       prepareTwoMoreNodes,
+		Commands: []kit.Cmd{program.Server(node7), program.Server(node8)},
+		Checks:   []kit.Check{inClusterMode(node7), inClusterMode(node8)},
+	}
+}
+
 func growSteps() []kit.Step {
 	master, replica := newMasterRole(), newReplicaRole()
 	entry, giver := entryRole(master), clusterkit.OtherMasterRole("giver", node1, master)
 	added, via := master.String(), entry.String()
-	addReplica := program.AddNode(replica.String(), via).Line + " --cluster-slave --cluster-master-id {id:" + added + "}"
 	const quarter = lab.SlotCount / 4
 	return []kit.Step{
-		{
-			Name:     "spare",
-			Needs:    []kit.Need{expect.NoFaults, expect.Running(sixNodes()...), clusterkit.InClusterMode},
-			Do:       prepareTwoMoreNodes,
-			Commands: []kit.Cmd{program.Server(node7), program.Server(node8)},
-			Checks:   []kit.Check{inClusterMode(node7), inClusterMode(node8)},
-		},
+		startSparesStep(),
 		{
 			Name:     "join",
 			Roles:    []kit.Role{master, entry},
 			Needs:    append(healthyCluster(needBothKeys, needNoReplica(master)), expect.Running(added)),
-			Do:       addKeysToWatch,
+			Do:       addKeys(clusterkit.FillKeyCount),
 			Answer:   expect.AnswerWhen("share", "none", hasSlots(master, quarter)),
 			Commands: []kit.Cmd{program.AddNode(added, via)},
 			Messages: []kit.Messages{kit.See(message.Meet).Of(added).First(1)},
@@ -132,7 +135,7 @@ func growSteps() []kit.Step {
 			Roles: []kit.Role{master, replica, entry},
 			Needs: append(healthyCluster(needBothKeys, needJoinableAsReplica(replica, master)),
 				expect.Running(replica.String())),
-			Commands: []kit.Cmd{kit.AtLab(addReplica)},
+			Commands: []kit.Cmd{program.AddReplica(replica.String(), via, added)},
 			Look:     []kit.Cmd{cli(added, "cluster nodes | grep myself")},
 			Checks:   []kit.Check{expect.Follows(replica.String(), added), expectKnownToAll(replica), program.CheckPasses(via)},
 		},
@@ -172,7 +175,6 @@ func drainSteps() []kit.Step {
 func leaveSteps() []kit.Step {
 	leaver, master := leaverRole(), addedShardRole()
 	entry, replica := entryRole(leaver), secondReplicaRole(master)
-	isForgotten := func(node string) kit.Check { return clusterkit.KnownToOthers(node, false) }
 	return []kit.Step{
 		{
 			Name:     "leave",
@@ -180,7 +182,7 @@ func leaveSteps() []kit.Step {
 			Needs:    append(healthyCluster(needBothKeys, needEmptied(leaver)), expect.Running(leaver.String())),
 			Answer:   expect.Answer("stops", expect.If(expect.Up(leaver.String()), "runs")),
 			Commands: []kit.Cmd{program.DelNode(leaver.String(), entry.String()), cli(leaver.String(), "ping")},
-			Checks:   []kit.Check{expect.OfRole(leaver, isForgotten)},
+			Checks:   []kit.Check{expect.OfRole(leaver, expectForgotten)},
 		},
 		{
 			Name:     "orphan",
@@ -241,26 +243,27 @@ func failoverSteps() []kit.Step {
 	}
 }
 
-// addKeysToWatch writes to each master directly, since the lab's cluster client may ask the two new nodes for the
-// slot map.
-func addKeysToWatch(ctx context.Context, r *kit.Run) error {
-	l, err := clusterkit.ReadLayout(ctx, r)
-	if err != nil {
-		return err
-	}
-	for _, master := range l.Masters() {
-		pipe := r.Lab.MustNode(master).Client().Pipeline()
-		for i := range clusterkit.FillKeyCount {
-			key := clusterkit.FillKeyName(i)
-			if l.Owner(lab.SlotOf(key)) == master {
-				pipe.SetNX(ctx, key, i, 0)
-			}
-		}
-		if _, err := pipe.Exec(ctx); err != nil {
+// addKeys writes to each master directly, since the lab's cluster client may ask the two new nodes for the slot map.
+func addKeys(count int) expect.Action {
+	return func(ctx context.Context, r *kit.Run) error {
+		l, err := clusterkit.ReadLayout(ctx, r)
+		if err != nil {
 			return err
 		}
+		for _, master := range l.Masters() {
+			pipe := r.Lab.MustNode(master).Client().Pipeline()
+			for i := range count {
+				key := clusterkit.FillKeyName(i)
+				if l.Owner(lab.SlotOf(key)) == master {
+					pipe.SetNX(ctx, key, i, 0)
+				}
+			}
+			if _, err := pipe.Exec(ctx); err != nil {
+				return err
+			}
+		}
+		return nil
 	}
-	return nil
 }
 
 // prepareTwoMoreNodes writes the folders of node-7 and node-8, for the learner to start.

@@ -30,6 +30,8 @@ func expectKnownToAll(node kit.Role) kit.Check {
 		})
 }
 
+func expectForgotten(node string) kit.Check { return clusterkit.KnownToOthers(node, false) }
+
 // expectMiddleRangeOwned cites the master to which redis-cli gives the odd slot.
 func expectMiddleRangeOwned() kit.Check {
 	return clusterkit.Expect("one of them has the middle range", "其中一个持有中间的一段",

@@ -78,7 +78,7 @@ func Lessons() []kit.Exercise {
 func boundLessons() []kit.Exercise {
 	lessons := []kit.Exercise{
 		singleLesson(), replicasLesson(), sentinelsLesson(), clusterLesson(),
-		slotsAndSettingsLesson(), resizeLesson(), psyncLesson(),
+		slotsAndSettingsLesson(), resizeLesson(), retireLesson(), psyncLesson(),
 		findTheMasterLesson(), findTheSlotLesson(),
 		replicaMessagesLesson(), sentinelMessagesLesson(), clusterMessagesLesson(),
 		arrangeLesson(), deployLesson(), assembleLesson(), operateLesson(),

@@ -13,7 +13,7 @@ import (
 )
 
 func tasks2() taskTable {
-	return taskTable{SlotsAndSettingsID: clusterDownTask(), ResizeID: {lostOrdersTask()}}
+	return taskTable{SlotsAndSettingsID: clusterDownTask(), ResizeID: {lostOrdersTask()}, RetireID: {retireTask()}}
 }
 
 // clusterDownTask: the master of hello answers CLUSTERDOWN.

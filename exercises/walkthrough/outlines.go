@@ -60,6 +60,7 @@ func createAndResize() []sectionOutline {
 		{"6.1", 163, 164, upTo("detect")},
 		{"6.2", 165, 168, upTo("recover")},
 		{"6.3", 169, 170, upTo("read")},
+		{"+", 0, -1, []stretch{{documents.RetireID, "spare"}}}, // no claims, so only the main route has it
 	}
 }
 

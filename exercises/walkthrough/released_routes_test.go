@@ -44,3 +44,18 @@ func TestGrownSectionsStayFinished(t *testing.T) {
 		}
 	}
 }
+
+func TestRouteFinishedBeforeItsPracticeStaysFinished(t *testing.T) {
+	route, _ := FindRoute("document-2")
+	practice := route.Sections[route.IndexOf("+")]
+	var passed passedSteps
+	for _, section := range route.Sections[:route.IndexOf("+")] {
+		if practice.IsDone(passed) {
+			t.Fatalf("the practice is done before section %s", section.Number)
+		}
+		passed = append(passed, section.Steps...)
+	}
+	if !practice.IsDone(passed) {
+		t.Error("the practice is open for a learner who has finished the route without it")
+	}
+}

@@ -10,7 +10,7 @@ import (
 )
 
 // Routes returns the main routes of the documents. A route has its document's ID, sections and claims, but fewer steps.
-// It takes each of its lessons whole, on one lab.
+// It takes each of its lessons whole, on one lab. It may end with a section for practice.
 // All callers share the result, and must not change it.
 func Routes() []Document { return builtRoutes() }
 
@@ -18,7 +18,7 @@ func Routes() []Document { return builtRoutes() }
 func FindRoute(id string) (Document, bool) { return course.Find(Routes(), id) }
 
 var builtRoutes = sync.OnceValue(func() (all []Document) {
-	for _, long := range Documents() {
+	for _, long := range outlinedDocuments() {
 		all = append(all, buildRoute(long, routeLabs()[long.ID]))
 	}
 	return all
@@ -47,6 +47,7 @@ func routeLabs() map[string][]routeLab {
 			{documents.SlotsAndSettingsID, sections{"batch": "1", "settings": "2"}},
 			{documents.ResizeID, sections{"start": "3.1", "create": "3.2", "plan": "3.3", "check": "3.4", "info": "3.5",
 				"moved": "4", "spare": "5.1", "drain": "5.2", "detect": "6.1", "recover": "6.2", "manual": "6.3"}},
+			{documents.RetireID, sections{"spare": "+"}},
 		},
 		"document-3": {
 			{documents.PSyncID, sections{"start": "1", "ask-all": "2", "offset": "3", "third": "4", "reconnect": "5",

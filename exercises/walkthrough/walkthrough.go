@@ -40,6 +40,17 @@ func Documents() []Document { return builtDocuments() }
 var curriculum = sync.OnceValue(exercises.All)
 
 var builtDocuments = sync.OnceValue(func() (all []Document) {
+	for _, d := range outlinedDocuments() {
+		d.Sections = slices.DeleteFunc(slices.Clone(d.Sections), isOnlyOnRoute)
+		all = append(all, d)
+	}
+	return all
+})
+
+// isOnlyOnRoute reports whether a section is practice, which the document itself doesn't have.
+func isOnlyOnRoute(s Section) bool { return len(s.Claims) == 0 }
+
+var outlinedDocuments = sync.OnceValue(func() (all []Document) {
 	for _, o := range outlines() {
 		all = append(all, o.build(curriculum()))
 	}

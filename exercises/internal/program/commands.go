@@ -50,6 +50,11 @@ func AddNode(node, member string) kit.Cmd {
 	return cluster("add-node {addr:%s} {addr:%s}", node, member)
 }
 
+// AddReplica is like AddNode, but the node joins as a replica of master.
+func AddReplica(node, member, master string) kit.Cmd {
+	return kit.AtLab(AddNode(node, member).Line + " --cluster-slave --cluster-master-id {id:" + master + "}")
+}
+
 // DelNode removes a node from the cluster that member belongs to.
 func DelNode(node, member string) kit.Cmd { return cluster("del-node {addr:%s} {id:%s}", member, node) }
 
