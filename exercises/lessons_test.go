@@ -70,7 +70,9 @@ func TestLessonsOnRealRedis(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	answers := kit.Judge(lessontest.JudgeAssertions).Test(t, func(t testing.TB) lab.Backend {
+	// JudgeAssertions is a test helper, so without this wrapper its failures would name a line of package kit.
+	judge := kit.Judge(func(t *testing.T, ex kit.Exercise, rep kit.Report) { lessontest.JudgeAssertions(t, ex, rep) })
+	answers := judge.Test(t, func(t testing.TB) lab.Backend {
 		b, err := proc.Redis()
 		if err != nil {
 			t.Fatal(err)

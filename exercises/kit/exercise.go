@@ -69,6 +69,9 @@ type Exercise struct {
 	Searchable bool
 	Shown      bool  // a demonstration: the lab acts, whatever the mode
 	Prose      fs.FS // holds <name>.en.md and <name>.zh.md; set by Bind
+	// Locate returns the file of a lesson without Go, and the line of a step's heading, or 0 for an unknown step. A
+	// failed test names them. It is nil in built-in lessons, whose file is the one that ProseFile names.
+	Locate func(step string) (file string, line int)
 }
 
 // Step is one part of a lesson: something is done, then checked.

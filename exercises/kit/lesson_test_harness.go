@@ -180,78 +180,82 @@ func arePortsFree(from, to int) bool {
 // other ports: that is not the lesson's fault.
 func (j Judge) runAndReport(ctx context.Context, t *testing.T, ex Exercise, fresh func() *Runner) Answers {
 	t.Helper()
-	rep, typed, err := runOnce(ctx, t, fresh())
+	lt := &lessonTest{t: t, exercise: ex}
+	defer lt.sayWhereItFailed()
+	rep, typed, err := lt.runOnce(ctx, fresh())
 	for range 2 {
 		if len(rep.Steps) > 0 || !syserr.Is(err, syscall.EADDRINUSE) {
 			break
 		}
-		rep, typed, err = runOnce(ctx, t, fresh())
+		rep, typed, err = lt.runOnce(ctx, fresh())
 	}
+	answers := lt.report(rep, typed, err)
 	if j != nil && err == nil {
 		j(t, ex, rep)
 	}
-	return reportLessonResult(t, ex, rep, typed, err)
+	return answers
 }
 
 // typedLines has the lines that were typed in each step, by the step's name.
 type typedLines map[string][]Typed
 
-func runOnce(ctx context.Context, t *testing.T, r *Runner) (rep Report, typed typedLines, err error) {
-	t.Helper()
+func (lt *lessonTest) runOnce(ctx context.Context, r *Runner) (rep Report, typed typedLines, err error) {
 	typed = typedLines{}
 	r.Observe(func(p Progress) {
 		if p.Kind == TypedLine {
 			typed[p.Step] = append(typed[p.Step], *p.Typed)
 		}
 		if p.Kind == Entered {
-			checkPlaceholdersFilled(t, r)
+			lt.checkPlaceholdersFilled(r)
 		}
 		if trouble := r.Trouble(); !trouble.None() && (p.Kind == Entered || p.Kind == Did || p.Kind == Solved) {
-			t.Errorf("%s: a learner who does what is asked is told of %+v", p.Step, trouble)
+			lt.failf(p.Step, "%s: a learner who does what is asked is told of %+v", p.Step, trouble)
 		}
 	})
 	rep, err = r.RunAll(ctx)
 	return rep, typed, err
 }
 
-func reportLessonResult(t *testing.T, ex Exercise, rep Report, typed typedLines, err error) Answers {
-	t.Helper()
+func (lt *lessonTest) report(rep Report, typed typedLines, err error) Answers {
+	lt.t.Helper()
 	answers := Answers{}
 	if skip, ok := errors.AsType[*SkipError](err); ok {
-		t.Skip(skip.Error())
+		lt.t.Skip(skip.Error())
 	}
-	printLesson(t.Output(), ex, rep, typed, err != nil)
+	printLesson(lt.t.Output(), lt.exercise, rep, typed, err != nil)
+	lastStep := ""
 	for _, s := range rep.Steps {
+		lastStep = s.Step
 		if err == nil && len(s.Messages.Missing) > 0 {
-			t.Errorf("%s: the step names messages that it doesn't show: %v", s.Step, s.Messages.Missing)
+			lt.failf(s.Step, "%s: the step names messages that it doesn't show: %v", s.Step, s.Messages.Missing)
 		}
 		if s.Outcome != nil {
-			answers[ex.ID+"/"+s.Step] = s.Outcome.Key
+			answers[lt.exercise.ID+"/"+s.Step] = s.Outcome.Key
 			if u := Unfilled(s.Outcome.Explain); u != "" {
-				t.Errorf("%s: the explanation has an unfilled %s", s.Step, u)
+				lt.failf(s.Step, "%s: the explanation has an unfilled %s", s.Step, u)
 			}
 		}
 	}
 	if note := rep.Overload.Note(err == nil); note.En != "" {
-		t.Log(note.En)
+		lt.printf("%s", note.En)
 	}
 	if err != nil {
-		t.Error(err)
+		lt.failf(lastStep, "%v", err)
 	}
 	return answers
 }
 
 // checkPlaceholdersFilled fails the test if the learner would see a raw placeholder.
-func checkPlaceholdersFilled(t *testing.T, r *Runner) {
-	t.Helper()
+func (lt *lessonTest) checkPlaceholdersFilled(r *Runner) {
+	step := r.Step().Name
 	for _, l := range Langs() {
 		if u := Unfilled(r.Prose(l)); u != "" {
-			t.Errorf("%s: step %s: %s prose has an unfilled %s", r.Exercise().ID, r.Step().Name, l, u)
+			lt.failf(step, "%s: %s prose has an unfilled %s", step, l, u)
 		}
 	}
 	for _, c := range append(r.Commands(), r.Look()...) {
 		if u := Unfilled(c.Line); u != "" {
-			t.Errorf("%s: step %s: command %q has an unfilled %s", r.Exercise().ID, r.Step().Name, c.Line, u)
+			lt.failf(step, "%s: command %q has an unfilled %s", step, c.Line, u)
 		}
 	}
 }

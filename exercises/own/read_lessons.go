@@ -259,6 +259,8 @@ func (l *Lessons) addLesson(id, base string) {
 	for name, text := range one.textsByFile {
 		l.warnAboutFences(name, text)
 	}
+	positions, prefix := one.stepPositions, ex.ID+" "
+	ex.Locate = func(step string) (string, int) { return base + ".md", positions[prefix+step].Line }
 	l.Chapter.Lessons = append(l.Chapter.Lessons, ex)
 	l.Mistakes = append(l.Mistakes, one.Mistakes...)
 	l.Warnings = append(l.Warnings, one.Warnings...)

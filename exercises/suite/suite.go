@@ -81,6 +81,12 @@ func RunFolder(t *testing.T, dir string) {
 	for _, mistake := range lessons.Mistakes {
 		t.Errorf("%s: %s", dir, mistake)
 	}
+	for i, ex := range lessons.Chapter.Lessons {
+		lessons.Chapter.Lessons[i].Locate = func(step string) (string, int) {
+			file, line := ex.Locate(step)
+			return filepath.Join(dir, file), line
+		}
+	}
 	if len(lessons.Mistakes) == 0 {
 		Run(t, lessons.Chapter.Lessons, nil)
 	}

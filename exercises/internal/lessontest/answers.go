@@ -52,6 +52,17 @@ func CheckAnswersOf(t *testing.T, v version.Version, got kit.Answers) {
 	}
 }
 
+// answersOf returns the answers to the questions of one lesson.
+func answersOf(rep kit.Report) kit.Answers {
+	answers := kit.Answers{}
+	for _, s := range rep.Steps {
+		if s.Outcome != nil {
+			answers[rep.Exercise+"/"+s.Step] = s.Outcome.Key
+		}
+	}
+	return answers
+}
+
 // RecordedAnswers returns the answers that CheckAnswers expects.
 func RecordedAnswers(t *testing.T) kit.Answers {
 	t.Helper()

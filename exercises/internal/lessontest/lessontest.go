@@ -44,8 +44,9 @@ func Run(t *testing.T, lessons []kit.Exercise) {
 		judgeExceptions(t, ex, rep)
 		judgeWording(t, ex, rep)
 		judgeGoals(t, ex, rep)
+		CheckAnswers(t, answersOf(rep)) // here, so that a wrong answer fails its own lesson
 	})
-	CheckAnswers(t, suite.Run(t, Sample(lessons), judge))
+	suite.Run(t, Sample(lessons), judge)
 }
 
 // Sample returns all lessons, or every eighth with -short. A short run looks for data races, and lessons share most of their
