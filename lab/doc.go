@@ -29,15 +29,10 @@
 // client can dial [Node.Addr]. A client built from [Node.ClientOptions] or [Lab.FailoverOptions], or with [Lab.Dialer], works everywhere,
 // including simulated time. [Lab.NewObserver] records the errors and outages that clients see.
 //
-// With go-redis 9.7, the lab can't warn you that a client in simulated time lacks the lab's dialer.
-//
 // To aim a fault at some clients only, give them names that start with "client-". Your own client gets one from l.Dialer("client-near").
 //
 //	near, far := l.NamedClient("client-near", master), l.NamedClient("client-far", master)
 //	l.Partition([]string{"client-near", "node-1"}, []string{"client-far", "node-2", "node-3"})
-//
-// A go-redis failover client sticks with the first sentinel that answered. If a fault cuts it off from that sentinel, it may take minutes to
-// find a new master, so give it only the sentinels on its own side.
 //
 // # Faults
 //
@@ -50,28 +45,16 @@
 //
 // [Lab.FaultRecord] says what each fault has met. With [Strict], a test fails if one of its faults has met nothing.
 //
-// # Fixtures and clusters
-//
-// Each node loads the dump.rdb in its own folder. To start with data, pass [Dir] and copy a fixture to DIR/node-1/dump.rdb first. Replicas
-// get the data from their master.
+// # Clusters
 //
 // The nodes of a [Cluster] know each other from the start. With [Topology.Unassembled] they don't, and you join them by hand or with
 // [Lab.CreateCluster]. [Topology.Planned] picks masters and replicas by host, as redis-cli --cluster create does.
 // [Lab.MoveSlots] reshards. [Lab.HearMessages] decodes what nodes send each other. [Lab.RecordBus] records the cluster
 // bus, and [Lab.View] shows who owns which slots and what each node believes.
 //
-// A new cluster lists its replicas as "loading", so clients read only from the masters. TESTS.md says how to wait.
-//
 // # Going back
 //
-// [Lab.Reset] returns a lab to its start. With [From], a new lab begins at a [Moment] of a closed one. Its nodes start
-// again, so their connections and statistics are gone. There are three ways to get a moment:
-//
-//   - [Lab.Remember] and [Lab.Moment] keep the nodes, the faults and the history in memory. TTLs stand still meanwhile.
-//   - [Lab.Checkpoint] and [ReadCheckpoint] keep the nodes and the faults as JSON. TTLs run meanwhile.
-//   - [Lab.Export] and [Import] keep only the nodes' states and files, after a SAVE.
-//
-// A moment doesn't keep the clock's speed, or the commands of [Lab.Handle].
+// [Lab.Reset] returns a lab to its start. With [From], a new lab begins at a [Moment] of a closed one.
 //
 // # Afterwards
 //
@@ -79,14 +62,10 @@
 // [Elections] and [Lab.WhyNoElection]. [view.View.Suspects] separates masters that are really lost from those that are only suspected. The
 // log of a failed test shows what happened (see [Lab.Bind]), and says if an [Overload] may be the cause.
 //
-// Closing a lab deletes its files, unless you gave [Dir]. After a killed process, the next lab deletes the leftover
-// folders and, on Linux, ends leftover nodes (see [Owner]). Run closes the lab in a test cleanup. To check for leaked
-// goroutines, call t.Cleanup(func() { goleak.VerifyNone(t) }) before Run, or use goleak.VerifyTestMain.
+// Closing a lab deletes its files, unless you gave [Dir]. [Run] closes the lab in a test cleanup.
 //
-// # Compatibility
-//
-// A program that was written against an earlier release keeps working. "What stays compatible" in tui/UPGRADING.md, in Redis Lab's
-// repository, states that promise and its exceptions.
+// The manual is lab/TESTS.md. A program that was written against an earlier release keeps working, as
+// tui/UPGRADING.md#what-stays-compatible promises.
 //
 // # Sub-packages
 //

@@ -17,6 +17,13 @@ import (
 
 // Moment is the state of a lab at some time: the nodes with their data, the faults, the programs and what they had measured. With [From],
 // another lab begins there. Only what was under way begins again, such as the time for which a sentinel has had no answer.
+//
+// The nodes of the new lab start again, so their connections and statistics are gone. A moment doesn't keep the clock's
+// speed, or the commands of [Lab.Handle]. There are three ways to get one:
+//
+//   - [Lab.Remember] and [Lab.Moment] keep the nodes, the faults and the history in memory. TTLs stand still meanwhile.
+//   - [Lab.Checkpoint] and [ReadCheckpoint] keep the nodes and the faults as JSON. TTLs run meanwhile.
+//   - [Lab.Export] and [Import] keep only the nodes' states and files, after a SAVE.
 type Moment struct {
 	purpose momentPurpose
 	state   savedState

@@ -35,6 +35,8 @@ type Option func(*Lab)
 // If a start would erase writes that only a replica has, it first copies that node's files to the subfolder
 // before-start. A master that is only behind its replica then starts with the replica's data. An event of the kind
 // [view.EventKeptData] says so.
+//
+// To start with data, copy a snapshot to dir/node-1/dump.rdb first: see lab/TESTS.md#start-with-data.
 func Dir(dir string) Option { return func(l *Lab) { l.dir = dir } }
 
 // WithPassword protects every node that keeps data. Clients need the password there; replicas, sentinels and the lab's own clients have it.
@@ -64,6 +66,8 @@ func From(m *Moment) Option { return func(l *Lab) { l.startMoment = m } }
 
 // HoldFailoversUntilReady makes the lab's start last until [Lab.WaitReady] first succeeds, instead of until [Start] returns. Call WaitReady
 // before any fault. It then also checks that the masters are those of the topology. [Run] does all this by itself.
+//
+// During the start, the failure timeout is ten minutes: see lab/TESTS.md#on-a-busy-machine.
 func HoldFailoversUntilReady() Option { return func(l *Lab) { l.starting.untilReady = true } }
 
 // Start launches every node of the topology, masters first, and returns when all of them accept connections. From here on, the backend

@@ -23,6 +23,9 @@ const startTimeout = 2 * time.Minute
 //
 // Run also puts go-redis's log into the report of a failed test. For that, the first Run of a process replaces
 // go-redis's logger. To keep your own, call redis.SetLogger after Run, or use [Start] and [Lab.Bind].
+//
+// Run closes the lab in a test cleanup. To check for leaked goroutines, call t.Cleanup(func() { goleak.VerifyNone(t) })
+// before Run, or use goleak.VerifyTestMain.
 func Run(t testing.TB, topology Topology, b Backend, opts ...Option) *Lab {
 	t.Helper()
 	isRealTime := b != nil && !b.Capabilities().SimulatedTime

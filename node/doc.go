@@ -108,7 +108,7 @@
 //
 // Programs:
 //
-//	cmd/redislab-node  the server; its comment lists the differences from real servers
+//	cmd/redislab-node  the server
 //	cli                redis-cli
 //	clusteradmin       creating a cluster and moving its slots, for redis-cli and the lab
 //	check              redis-check-aof and redis-check-rdb

@@ -1,4 +1,4 @@
-// Command tui is the program redislab, for `go run ./tui`. The same program is in tui/redislab, whose comment is written for its users.
+// Command tui is the program redislab, for `go run ./tui`. The same program is in tui/redislab.
 // This package is only wiring; the tests of package cli cover it.
 //
 // # Life of a key press

@@ -14,8 +14,48 @@ func Run(t testing.TB, topology lab.Topology, opts ...lab.Option) *lab.Lab {
 	return lab.Run(t, topology, New(), opts...)
 }
 
-// Simulate runs body in a testing/synctest bubble with a lab in memory. There, time passes as soon as everybody waits for it. The package
-// comment has the rules for code in body, under In simulated time.
+// Simulate runs body in a testing/synctest bubble with a lab in memory. There, time passes when every goroutine is
+// waiting for a timer, a channel or the lab's network. The clock starts at midnight of 1 January 2000, UTC.
+//
+// # Connections
+//
+//   - Clients must dial through the lab. The lab's own clients do, as do those with the dialer l.Dialer(lab.ClientEnd).
+//     There are no sockets behind the addresses: a client that dials 127.0.0.1:47000 directly leaves the lab, and finds
+//     nothing or an unrelated server. [Explore] and [Replay] hold the real ports.
+//   - Pass each go-redis client of your own to [lab.Lab.Adopt] before its first command, because go-redis holds locks
+//     while it connects. Adopt also connects a plain, ring or cluster client that has no Dialer. Its comment has the
+//     limits of adopted clients, of the client-side cache and of older versions of go-redis.
+//   - Servers must listen through the lab. An HTTP or gRPC server takes its listener from [lab.Lab.Listen]:
+//     httptest.NewServer opens a real socket, which stops the clock.
+//
+// # Locks and loops
+//
+//   - Don't hold a lock while you wait for the network or for time: a goroutine that blocks on a sync.Mutex stops the
+//     clock. A test that hangs is aborted after a few seconds, with the goroutine's name, its line and the rule that it
+//     breaks.
+//   - A loop that only polls the time never ends, because no time passes while it runs. Make it sleep. After 20
+//     seconds, the test's output names the loop. [Explore] and [Replay] end such a run after 10 seconds.
+//   - A loop that retries a failing command must sleep too. Otherwise the test is aborted after five seconds. If the
+//     loop is in a library, make its tries take time with the fault "delay client * 1ms".
+//   - If a test only waits for replies without a deadline, it is aborted after a simulated hour and five real seconds.
+//   - A loop that writes nonstop never blocks, because the in-memory network takes no time. Sleep briefly between
+//     writes.
+//
+// [Explore] and [Replay] also run code that breaks the rules on dialers, servers and locks: see
+// [explore.InProcessTime].
+//
+// # Goroutines, subtests and the race detector
+//
+//   - Every goroutine that the test starts must end with the test: loop while t.Context().Err() == nil. Otherwise the
+//     test fails, and names the goroutine or the client that is still open.
+//   - t.Run inside body fails the test: put it around Simulate. So does t.Parallel, wherever it is.
+//   - Under -race, Go 1.26 can crash with "ThreadSanitizer: CHECK failed" when two threads fire simulated timers at
+//     once. This is rare, and isn't a race in your code. Add -cpu 1 to avoid it.
+//
+// # Lua scripts
+//
+// A Lua script takes no time for its first ten million steps. Then it slows down more and more, so an endless script
+// soon makes its node answer BUSY. Beyond about 50 million steps, a script takes far longer than in Redis.
 func Simulate(t *testing.T, topology lab.Topology, body func(t *testing.T, l *lab.Lab), opts ...lab.Option) {
 	t.Helper()
 	Bubble(t, func(t *testing.T) { body(t, lab.Run(t, topology, Sim(), opts...)) })

@@ -13,11 +13,9 @@ import (
 	"redislab/lab/say"
 )
 
-// NameServerIP is where the backend answers for the lab's host names, if /etc/resolv.conf names this server and no other. Processes ask the
-// system's resolver, so give the lab a network and a resolv.conf of its own:
-//
-//	printf 'nameserver 127.0.0.153\noptions timeout:30 attempts:1\n' > resolv.conf
-//	unshare -rnm sh -c 'ip link set lo up && mount --bind resolv.conf /etc/resolv.conf && redislab …'
+// NameServerIP is where the backend answers for the lab's host names, if /etc/resolv.conf names this server and no
+// other. Processes ask the system's resolver, so give the lab a network and a resolv.conf of its own, as
+// lab/DEPLOYMENTS.md#host-names shows.
 const NameServerIP = "127.0.0.153"
 
 // systemAsksLab reports whether the system's resolver asks the lab and nobody else.

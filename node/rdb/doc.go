@@ -1,9 +1,10 @@
 // Package rdb reads and writes Redis's snapshot format, both whole RDB files and the payloads of DUMP and RESTORE. It is a pure codec over io.Reader,
 // io.Writer and []byte; expiry, eviction and databases are left to the caller.
 //
-// Files are written in version 10, 11 or 12, using functions that append to a byte slice. This lets a caller serialize individual keys quickly while
-// holding a lock and write them to the file later. The caller must choose types that its version supports. A Serializer holds the state that these
-// functions reuse between calls (the compressor's table):
+// Files are written in versions 10 to 14, or in Valkey's 80, using functions that append to a byte slice. This lets a
+// caller serialize individual keys quickly while holding a lock and write them to the file later. The caller must
+// choose types that its version supports. A Serializer holds the state that these functions reuse between calls (the
+// compressor's table):
 //
 //	s := rdb.NewSerializer(true)
 //	rec := rdb.AppendKey(nil, s, rdb.Meta{}, rdb.TypeSet, "colours")
@@ -17,7 +18,7 @@
 //	e.Write(rec)
 //	err := e.Close() // also returns any earlier error
 //
-// The decoder reads versions 1 to 12 with all their encodings, and passes each key to a callback:
+// The decoder reads versions 1 to 14 and Valkey's 80, and passes each key to a callback:
 //
 //	stats, err := rdb.Decode(file, rdb.Handler{
 //		Entry: func(e *rdb.Entry) error {

@@ -9,17 +9,10 @@
 //	func TestSoak(t *testing.T) {
 //		testset.All.Only(t)
 //
-// # External programs
+// If a test's external program is missing, the test is skipped. .github/CONTRIBUTING.md#tests says what CI makes of
+// such a skip, and of a flaky test.
 //
-// If a test's external program is missing, the test is skipped. With the variable CI set, that skip makes
-// make test-all fail, unless the program is a server newer than Redis 7.0.
-//
-// If a test that uses an external program fails, make test-all retries it once. A test that then passes is reported as
-// flaky. A race or panic always fails.
-//
-// # macOS
-//
-// Call [NeedAddress] before you use 127.0.0.2, and put Unix sockets in [SocketDir].
+// For macOS, call [NeedAddress] before you use 127.0.0.2, and put Unix sockets in [SocketDir].
 package testset
 
 import (

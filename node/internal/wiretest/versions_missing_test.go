@@ -10,7 +10,7 @@ import (
 	"redislab/node/version"
 )
 
-// What Redis 8.8 and Valkey 9.1 show and our node doesn't. VERSIONS.md refers its readers to this list.
+// What Redis 8.8 and Valkey 9.1 show and our node doesn't. DIFFERENCES.md refers its readers to this list.
 const (
 	missingInfoNames = `(module|active_clients|used_memory_peak_time|mem_clients_normal_\w+|mem_cluster_slot_\w+|total_net_cluster_slot_\w+|` +
 		`slot_migration_fork_in_progress|rdb_saves_consecutive_failures|expired_(sub)?keys_active|expired_keys_with_volatile_items_stale_perc|` +

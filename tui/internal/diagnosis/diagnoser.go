@@ -7,15 +7,7 @@
 //		causes := d.Diagnose(ctx, l, l.View(ctx), 0)
 //	}
 //
-// # The exam
-//
-// The exam plays random faults in the playground. It judges each finding by the nodes' memory and disks, and plays
-// each repair beside a run without it. After changing a rule or the runbook, take it with seeds that you haven't used:
-//
-//	REDISLAB_TESTS=all go test ./tui/internal/diagnosis -run 'Exam$' -v -seeds 5001-5100
-//
-// A failure prints its schedule. Repeat it with -schedule 'SCHEDULE' -trace.
-// The judge must use none of the rules' code.
+// After changing a rule or the runbook, take the exam: see .github/CONTRIBUTING.md#the-exam-of-advice.
 package diagnosis
 
 import (
