@@ -38,13 +38,7 @@ var (
 // brokenLinks lists the relative links in Markdown files that lead to no file or no heading.
 func brokenLinks(t *testing.T, root fs.FS) (problems []string) {
 	t.Helper()
-	err := fs.WalkDir(root, ".", func(name string, d fs.DirEntry, err error) error {
-		if err == nil && d.IsDir() && slices.Contains([]string{".git", "bin", "testdata"}, d.Name()) {
-			return fs.SkipDir
-		}
-		if err != nil || path.Ext(name) != ".md" {
-			return err
-		}
+	for _, name := range filesEndingIn(t, root, ".md") {
 		links, _ := linksAndAnchors(t, root, name)
 		for _, link := range links {
 			file, anchor, _ := strings.Cut(link, "#")
@@ -52,20 +46,43 @@ func brokenLinks(t *testing.T, root fs.FS) (problems []string) {
 			if file != "" {
 				target = path.Join(path.Dir(name), file)
 			}
-			if _, err := fs.Stat(root, target); err != nil {
-				problems = append(problems, fmt.Sprintf("%s: %s is not there", name, link))
-			} else if anchor != "" && path.Ext(target) == ".md" {
-				if _, anchors := linksAndAnchors(t, root, target); !slices.Contains(anchors, anchor) {
-					problems = append(problems, fmt.Sprintf("%s: %s has no such heading", name, link))
-				}
+			if flaw := flawOfLink(t, root, target, anchor); flaw != "" {
+				problems = append(problems, fmt.Sprintf("%s: %s %s", name, link, flaw))
 			}
 		}
-		return nil
+	}
+	return problems
+}
+
+// flawOfLink says why a link to a file and an optional anchor is broken, or returns "".
+func flawOfLink(t *testing.T, root fs.FS, file, anchor string) string {
+	if _, err := fs.Stat(root, file); err != nil {
+		return "is not there"
+	}
+	if anchor != "" && path.Ext(file) == ".md" {
+		if _, anchors := linksAndAnchors(t, root, file); !slices.Contains(anchors, anchor) {
+			return "has no such heading"
+		}
+	}
+	return ""
+}
+
+// filesEndingIn returns the repository's own files with an extension.
+func filesEndingIn(t *testing.T, root fs.FS, ext string) (names []string) {
+	t.Helper()
+	err := fs.WalkDir(root, ".", func(name string, d fs.DirEntry, err error) error {
+		if err == nil && d.IsDir() && slices.Contains([]string{".git", "bin", "testdata"}, d.Name()) {
+			return fs.SkipDir
+		}
+		if err == nil && path.Ext(name) == ext {
+			names = append(names, name)
+		}
+		return err
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return problems
+	return names
 }
 
 // linksAndAnchors returns a page's relative links, and the anchors that GitHub gives its headings. It ignores code.
