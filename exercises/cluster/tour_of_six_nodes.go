@@ -136,10 +136,11 @@ func tourAskRedirectStep() kit.Step {
 		kit.At(from, fmt.Sprint("CLUSTER SETSLOT ", clusterkit.FirstSlot2, " MIGRATING {id:", to, "}")),
 		kit.At(from, "MIGRATE {host:"+to+"} {port:"+to+"} "+migratedCartKey+" 0 60000"),
 	)
+	read := clusterkit.Read("cart-read", to, migratedCartKey)
 	return kit.Step{
 		Name:  "ask",
-		Roles: []kit.Role{tourSource(), tourTarget()},
-		Needs: clusterkit.Needs(clusterkit.Healthy, needHalfMovedSlot),
+		Roles: []kit.Role{tourSource(), tourTarget(), read.Role},
+		Needs: clusterkit.Needs(clusterkit.Healthy, needHalfMovedSlot, needMigratedKey),
 		Answer: expect.Shown(
 			expect.If(expect.Fails(from, "ASK", "GET", migratedCartKey), "ask"),
 			expect.If(expect.Fails(from, "MOVED", "GET", migratedCartKey), "moved"),
@@ -152,8 +153,8 @@ func tourAskRedirectStep() kit.Step {
 		Commands: []kit.Cmd{kit.At(from, "GET "+migratedCartKey), kit.At(to, "ASKING"), kit.At(to, "GET "+migratedCartKey)},
 		Look:     []kit.Cmd{kit.At(from, "GET "+remainingCartKey)},
 		Checks: []kit.Check{
-			expect.Refused(from, "ASK").Named(from+" has answered your GET with ASK", from+" 用 ASK 回复了你的 GET"),
-			expect.Called(to, "get", 1).Named(to+" has run your GET", to+" 执行了你的 GET"),
+			expect.Refused(from, "ASK").Named(from+" has answered your command with ASK", from+" 用 ASK 回复了你的命令"),
+			read.Check, // the target runs it only after ASKING
 		},
 	}
 }

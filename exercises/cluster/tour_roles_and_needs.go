@@ -87,6 +87,17 @@ func needHalfMovedSlot(_ context.Context, r *kit.Run, l clusterkit.Layout) error
 	return kit.Unmetf("slot %d is no longer half moved", "槽 %d 已不再处于迁移到一半的状态", clusterkit.FirstSlot2)
 }
 
+// needMigratedKey needs a value for the learner to read, once the lab has moved the key.
+func needMigratedKey(ctx context.Context, r *kit.Run, _ clusterkit.Layout) error {
+	if !isSlotOpenedVal.Or(r, false) {
+		return nil
+	}
+	target := tourTarget().In(r)
+	isGone := kit.Unmetf("the key %s is gone from %s", "%[2]s 上的键 %[1]s 不见了", migratedCartKey, target).
+		RepairedBy(kit.At(target, "ASKING"), kit.At(target, "SET "+migratedCartKey+" 2")).Lasting(clusterkit.CommandTime)
+	return expect.Needed(clusterkit.KeyOn(target, migratedCartKey), isGone)(ctx, r)
+}
+
 func needMovableSlots(_ context.Context, r *kit.Run, l clusterkit.Layout) error {
 	source, target, owner := tourSource().In(r), tourTarget().In(r), l.Owner(tourLastMovedSlot)
 	canMove := owner == source && l.Slots(source) >= tourMovedSlotCount && l.Slots(target) > 0

@@ -42,3 +42,41 @@ func TestTourReshardRedirectsTheProgram(t *testing.T) {
 		}
 	})
 }
+
+func TestTourPassesOnTheMovedKeyOnly(t *testing.T) {
+	testset.All.Only(t)
+	inproc.Bubble(t, func(t *testing.T) {
+		var run *kit.Run
+		ctx, all := t.Context(), cluster.Lessons()
+		ex := all[slices.IndexFunc(all, func(ex kit.Exercise) bool { return ex.ID == cluster.TourID })]
+		ex.Begin = expect.Sequence(ex.Begin, func(_ context.Context, r *kit.Run) error {
+			run = r
+			return nil
+		})
+		r := kit.New(ex, inproc.Sim(), kit.Do, kit.En)
+		defer func() { _ = r.Close() }()
+		ask := slices.IndexFunc(ex.Steps, func(s kit.Step) bool { return s.Name == "ask" })
+		if err := errors.Join(r.Start(ctx), r.SkipTo(ctx, ask), r.RunDo(ctx)); err != nil {
+			t.Fatal(err)
+		}
+		source, asking, read := r.Commands()[0], r.Commands()[1], r.Commands()[2]
+		for _, c := range []struct {
+			name  string
+			lines []kit.Cmd
+			want  bool
+		}{
+			{"another key", []kit.Cmd{source, kit.At(read.Node, "GET hello")}, false},
+			{"without ASKING", []kit.Cmd{read}, false},
+			{"a key that hasn't moved", []kit.Cmd{asking, kit.At(read.Node, "GET {cart:17899}:jam")}, false},
+			{"a deleted key", []kit.Cmd{kit.At(read.Node, "FLUSHALL"), asking, read}, false},
+			{"the moved key", []kit.Cmd{asking, kit.At(read.Node, "SET {cart:17899}:tea 2"), asking, read}, true},
+		} {
+			if _, err := run.Type(ctx, c.lines...); err != nil {
+				t.Fatal(err)
+			}
+			if got := kit.AllOK(r.Check(ctx)); got != c.want {
+				t.Errorf("%s: passes = %t, want %t", c.name, got, c.want)
+			}
+		}
+	})
+}

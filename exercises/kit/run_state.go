@@ -30,6 +30,7 @@ type Run struct {
 	tracer           atomic.Pointer[tracer] // of the running check; nil between checks
 	roles            []Role                 // of all steps
 	needs            needsState
+	redirects        redirectLog
 	messages         atomic.Pointer[stepMessages] // of the step that has begun last
 
 	mu             sync.Mutex

@@ -41,6 +41,7 @@ func (r *Runner) RunDo(ctx context.Context) error {
 			return r.failStep(fmt.Sprintf(": before check %q", c.Name.In(En)), err)
 		}
 	}
+	run.redirects.clear()
 	run.hearMessages(step)
 	run.setBaseline(true, r.Commands())
 	r.notifyProgress(Progress{Kind: Did, Step: step.Name})

@@ -37,6 +37,7 @@ func (r *Run) Type(ctx context.Context, cmds ...Cmd) ([]Typed, error) {
 		if err != nil {
 			return out, fmt.Errorf("%s> %s: %w", c.Node, c.Line, err)
 		}
+		r.redirects.addPrinted(reply)
 		t := Typed{Cmd: c, Reply: reply}
 		out = append(out, t)
 		r.notifyProgress(Progress{Kind: TypedLine, Step: r.stepName(), Typed: &t})

@@ -159,8 +159,11 @@ func (s *Session) Events() []lab.Event { return s.Lab().Events() }
 // Subscribe returns a channel of new events and a function that ends the subscription.
 func (s *Session) Subscribe() (<-chan lab.Event, func()) { return s.Lab().Subscribe() }
 
-// RecordRedirect makes the lab's views show a redirection that the console received.
-func (s *Session) RecordRedirect(r lab.Redirect) { s.Lab().Redirected(r) }
+// RecordRedirect shows a redirection that the console received to the lab's views, and to the step's checks.
+func (s *Session) RecordRedirect(r lab.Redirect) {
+	s.Lab().Redirected(r)
+	s.Runner.RecordRedirect(r)
+}
 
 // Clock returns the lab's clock if it can be controlled.
 func (s *Session) Clock() (lab.ControlClock, bool) { return s.Lab().ControlClock() }
@@ -169,7 +172,9 @@ func (s *Session) Clock() (lab.ControlClock, bool) { return s.Lab().ControlClock
 func (s *Session) RunLabCommand(ctx context.Context, line string) (string, error) {
 	defer s.diagnosis.commands.Add(1)
 	if !s.Exercise().Free {
-		return s.Lab().Exec(ctx, line)
+		output, err := s.Lab().Exec(ctx, line)
+		s.RecordOutput(output)
+		return output, err
 	}
 	_ = s.Lab().Remember()
 	return s.journal.Exec(ctx, s.Lab(), line)

@@ -2,6 +2,7 @@ package clusterkit
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
@@ -266,4 +267,21 @@ func Stored(key string) kit.Check {
 			r.Cite(ctx, "", r.Say("the master of its slot, %d", "它是槽 %d 的主节点", lab.SlotOf(key)))
 			return values, err
 		}).In(expect.GossipWithin)
+}
+
+// KeyOn expects a node to have a key. It lists the slot's keys, because a GET could be redirected, and would count as
+// the learner's.
+func KeyOn(node, key string) kit.Check {
+	const maxKeys = 1000
+	return expect.That(key+" is on "+node, key+" 在 "+node+" 上", func(ctx context.Context, r *kit.Run) (string, error) {
+		n, err := r.Node(node)
+		if err != nil {
+			return "", err
+		}
+		keys, err := n.Client().ClusterGetKeysInSlot(ctx, lab.SlotOf(key), maxKeys).Result()
+		if err != nil {
+			return "", err
+		}
+		return fmt.Sprint(keys), expect.ErrorIf(r, !slices.Contains(keys, key), "the key isn't there", "键不在这里")
+	})
 }
