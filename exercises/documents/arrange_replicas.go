@@ -116,8 +116,12 @@ func laggingReplicaSteps() []kit.Step {
 				kit.AtLab("wait 4s"),
 				cli(node1, "set hello safe"),
 			},
-			Look:   []kit.Cmd{infoLines(node1, "replication", "slave")},
-			Checks: []kit.Check{expect.Refused(node1, "NOREPLICAS")},
+			Look: []kit.Cmd{infoLines(node1, "replication", "slave")},
+			Checks: []kit.Check{
+				expect.Both(expect.Config(node1, "min-slaves-to-write", "2"), expect.Config(node1, "min-slaves-max-lag", "2")).
+					Named("node-1 needs two replicas with a lag of at most 2 s", "node-1 要求有两个延迟不超过 2 秒的从节点"),
+				expect.Refused(node1, "NOREPLICAS"),
+			},
 		},
 	}
 }

@@ -85,13 +85,13 @@ func sampleSlotSteps() []kit.Step {
 	needs := func(more ...clusterkit.Rule) []kit.Need {
 		return clusterkit.Needs(clusterkit.Healthy, needInCharge(node2, node3), clusterkit.All(more...))
 	}
-	write := "set " + sampleKey + " new"
+	write, moved := "set "+sampleKey+" new", clusterkit.MovedReply("sample-reply", node2, sampleKey)
 	return []kit.Step{
 		{
 			Name:     "migrate",
 			Needs:    needs(needSampleSlotOn(node2), needSampleKeyWritable),
 			Commands: moveSampleKey(),
-			Checks:   []kit.Check{expectSampleKeyOnTarget(), expect.Fails(node2, "ASK", "GET", sampleKey)},
+			Checks:   []kit.Check{clusterkit.KeyOn(node3, sampleKey), expect.Fails(node2, "ASK", "GET", sampleKey)},
 		},
 		{
 			Name:     "ask",
@@ -105,11 +105,12 @@ func sampleSlotSteps() []kit.Step {
 		},
 		{
 			Name:  "moved",
+			Roles: []kit.Role{moved.Role},
 			Needs: needs(needSampleSlotOn(node2, node3), needSampleKeyMoved),
 			Commands: []kit.Cmd{
 				setSampleSlot(node3, "node", node3), setSampleSlot(node2, "node", node3), cli(node2, "get "+sampleKey),
 			},
-			Checks: []kit.Check{expectHandedOver(node3, sampleSlot), expect.Refused(node2, "MOVED")},
+			Checks: []kit.Check{expectHandedOver(node3, sampleSlot), moved.Check},
 		},
 	}
 }
@@ -147,11 +148,6 @@ func expectAllHaveMet() kit.Check {
 		})
 }
 
-func expectSampleKeyOnTarget() kit.Check {
-	return expect.Reply(node3, "1", "CLUSTER", "COUNTKEYSINSLOT", fmt.Sprint(sampleSlot)).
-		Named("node-3 has 1 key of slot 9252", "node-3 上有槽 9252 的 1 个键")
-}
-
 // expectImportedValue asks the target directly, so that every ASK of the source is the learner's.
 func expectImportedValue(want string) kit.Check {
 	name := kit.Textf("on node-3, %s is %q", "node-3 上 %s 的值是 %q", sampleKey, want)
@@ -186,12 +182,11 @@ func needSampleKeyWritable(ctx context.Context, r *kit.Run, l clusterkit.Layout)
 		return nil
 	}
 	for _, id := range []string{node2, node3} {
-		count, err := expect.Ask(ctx, r, id, "CLUSTER", "COUNTKEYSINSLOT", fmt.Sprint(sampleSlot))
-		if err != nil || count != "0" {
-			return err
+		if expect.Holds(ctx, r, clusterkit.KeyOn(id, sampleKey)) {
+			return nil
 		}
 	}
-	return kit.Unmetf("slot 9252 is migrating, but has no key to move", "槽 9252 正在迁移，却没有可迁移的键").
+	return kit.Unmetf("slot 9252 is migrating, but doesn't have key:test:2", "槽 9252 正在迁移，却没有键 key:test:2").
 		RepairedBy(cli(node2, "cluster setslot 9252 stable"))
 }
 

@@ -66,6 +66,8 @@ func sortedSetRingStep() kit.Step {
 		Checks: []kit.Check{
 			expect.Reply(id, "[B]", "ZRANGEBYSCORE", "ring", "100", "+inf", "LIMIT", "0", "1").
 				Named("in the sorted set ring, hash 100 belongs to B", "在有序集合 ring 中，哈希值 100 归 B"),
+			expect.Reply(id, "[C]", "ZRANGEBYSCORE", "ring", "900", "+inf", "LIMIT", "0", "1").
+				Named("in the sorted set ring, hash 900 belongs to C", "在有序集合 ring 中，哈希值 900 归 C"),
 		},
 	}
 }
@@ -75,6 +77,7 @@ func severalMastersSteps() []kit.Step {
 	replica := clusterkit.ReplicaRole("key-replica", node1, master)
 	id := replica.String()
 	read := kit.At(id, "get "+myKey1)
+	moved, served := clusterkit.MovedReply("replica-moved", id, myKey1), clusterkit.Read("replica-read", id, myKey1)
 	return []kit.Step{
 		{
 			Name:     "masters",
@@ -85,11 +88,11 @@ func severalMastersSteps() []kit.Step {
 		},
 		{
 			Name:     "replica-read",
-			Roles:    []kit.Role{master, replica},
+			Roles:    []kit.Role{master, replica, moved.Role, served.Role},
 			Needs:    healthyCluster(clusterkit.HasKey(myKey1, "v1"), needReplicaForSlotOf(myKey1)),
 			Answer:   expect.Answer("value", expect.If(expect.Moved(id, master.String(), "GET", myKey1), "moved")),
 			Commands: []kit.Cmd{read, kit.At(id, "readonly"), read, kit.At(id, "readwrite")},
-			Checks:   []kit.Check{expect.Refused(id, "MOVED"), expect.Called(id, "get", 1)},
+			Checks:   []kit.Check{moved.Check, served.Check},
 		},
 	}
 }
@@ -132,12 +135,13 @@ func pingsOnEveryTick(ctx context.Context, r *kit.Run) (bool, error) {
 func redirectedReadSteps() []kit.Step {
 	master := myKeyMasterRole()
 	other := clusterkit.OtherMasterRole("not-key-master", node2, master)
+	read := clusterkit.Read("redirected-read", master.String(), myKey1)
 	return []kit.Step{{
 		Name:     "redirect",
-		Roles:    []kit.Role{master, other},
+		Roles:    []kit.Role{master, other, read.Role},
 		Needs:    healthyCluster(clusterkit.HasKey(myKey1, "v1")),
 		Commands: []kit.Cmd{cli(other.String(), "get "+myKey1), clusterCLI(other.String(), "get "+myKey1)},
-		Checks:   []kit.Check{expect.RefusedByAny("MOVED"), expect.Called(master.String(), "get", 1)},
+		Checks:   []kit.Check{expect.RefusedByAny("MOVED"), read.Check},
 	}}
 }
 

@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 
+	"github.com/redis/go-redis/v9"
+
 	"redislab/exercises/internal/program"
 	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
@@ -107,13 +109,16 @@ func replicaFailureSteps() []kit.Step {
 
 // passwordStep: one replica has the master's password and one hasn't. Later steps need both passwords cleared.
 func passwordStep() kit.Step {
-	hasPassword := expect.That("node-3 has had a password for its master", "node-3 设置过登录主节点的密码",
+	hasPassword := expect.That("node-3 has had a password to log in to node-1", "node-3 设置过能登录 node-1 的密码",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			password, err := expect.ConfigValue(ctx, r, node3, "masterauth")
 			if err != nil {
 				return "", err
 			}
-			return "", expect.ErrorIf(r, password == "", "its masterauth is empty", "它的 masterauth 为空")
+			required, err := expect.ConfigValue(ctx, r, node1, "requirepass")
+			isLockedOut := redis.HasErrorPrefix(err, "NOAUTH") // then the lab can't compare the two
+			isRight := password != "" && (password == required || isLockedOut)
+			return "", expect.ErrorIf(r, !isRight, "its masterauth isn't that password", "它的 masterauth 不是这个密码")
 		})
 	linked := []kit.Need{replkit.NeedLogins, needOneMaster(node1, 0), copiesNode1(node2), copiesNode1(node3)}
 	return kit.Step{

@@ -116,7 +116,9 @@ func halfMoveBorderSlot() []kit.Cmd {
 
 func borderSlotSteps() []kit.Step {
 	const get = "get " + borderKey
-	keyHasMoved := expectBorderKeyOn(node2)
+	keyHasMoved := clusterkit.KeyOn(node2, borderKey)
+	read := clusterkit.Read("asking-read", node2, borderKey)
+	moved := clusterkit.MovedReply("second-reply", node2, borderKey)
 	return []kit.Step{
 		{
 			Name:     "ask",
@@ -126,10 +128,11 @@ func borderSlotSteps() []kit.Step {
 		},
 		{
 			Name:     "asking",
+			Roles:    []kit.Role{read.Role, moved.Role},
 			Needs:    plannedCluster(needBorderSlotAtSource, needBorderKey, needBorderSlotHalfMoved),
 			Answer:   expect.AnswerWhen("first", "both", askingAppliesOnce),
 			Commands: []kit.Cmd{kit.At(node2, "asking"), kit.At(node2, get), kit.At(node2, get)},
-			Checks:   []kit.Check{expect.Called(node2, "get", 1), expect.Refused(node2, "MOVED")},
+			Checks:   []kit.Check{read.Check, moved.Check},
 		},
 		{
 			Name:  "hand-over",

@@ -31,18 +31,6 @@ func probeKnownNodes(ctx context.Context, r *kit.Run, nodes []string) (string, e
 	})
 }
 
-// expectBorderKeyOn lists the slot's keys, because a GET could be redirected and would count as the learner's.
-func expectBorderKeyOn(node string) kit.Check {
-	return expect.That(borderKey+" is on "+node, borderKey+" 在 "+node+" 上",
-		func(ctx context.Context, r *kit.Run) (string, error) {
-			keys, err := expect.Ask(ctx, r, node, "CLUSTER", "GETKEYSINSLOT", fmt.Sprint(borderSlot), "100")
-			if err != nil {
-				return "", err
-			}
-			return keys, expect.ErrorIf(r, !strings.Contains(keys, borderKey), "the key isn't there", "键不在这里")
-		})
-}
-
 func askingAppliesOnce(ctx context.Context, r *kit.Run) (bool, error) {
 	get := []string{"GET", borderKey}
 	reply, err := clusterkit.SendOnOneConnection(ctx, r, node2, []string{"ASKING"}, get, get)
@@ -92,7 +80,12 @@ func othersHavePublication(ctx context.Context, r *kit.Run) (bool, error) {
 
 // expectHandedOver expects a slot on its target. The source keeps its mark until it is told too.
 func expectHandedOver(target string, slot int) kit.Check {
-	isClosed := clusterkit.AboutLayout("the slot is closed", "槽已关闭",
+	name := kit.Textf("every node has slot %d on %s, and none has it open", "每个节点都认为槽 %d 属于 %s，且不再迁移", slot, target)
+	return expect.Both(expect.HasSlot(target, slot), expectSlotClosed(slot)).Named(name.En, name.Zh)
+}
+
+func expectSlotClosed(slot int) kit.Check {
+	return clusterkit.AboutLayout("the slot is closed", "槽已关闭",
 		func(ctx context.Context, r *kit.Run, l clusterkit.Layout) (string, error) {
 			if slices.Contains(l.OpenSlots(), slot) {
 				return "", r.Errorf("a node still marks the slot as moving", "还有节点把这个槽标记为迁移中")
@@ -102,6 +95,4 @@ func expectHandedOver(target string, slot int) kit.Check {
 			}
 			return "", nil
 		})
-	name := kit.Textf("every node has slot %d on %s, and none has it open", "每个节点都认为槽 %d 属于 %s，且不再迁移", slot, target)
-	return expect.Both(expect.HasSlot(target, slot), isClosed).Named(name.En, name.Zh)
 }

@@ -60,10 +60,10 @@ func moveSlot(slot int, to string) []kit.Cmd {
 func needBorderKey(ctx context.Context, r *kit.Run, _ clusterkit.Layout) error {
 	gone := kit.Unmetf("your key %s is gone", "你的键 %s 不见了", borderKey).
 		RepairedBy(clusterCLI(node3, "set "+borderKey+" king"))
-	if _, err := expectBorderKeyOn(node3).Probe(ctx, r); err == nil {
+	if _, err := clusterkit.KeyOn(node3, borderKey).Probe(ctx, r); err == nil {
 		return nil
 	}
-	return expect.Needed(expectBorderKeyOn(node2), gone)(ctx, r)
+	return expect.Needed(clusterkit.KeyOn(node2, borderKey), gone)(ctx, r)
 }
 
 // needBorderSlotHalfMoved needs node-2 to have the key, and to import or own its slot.
@@ -73,7 +73,7 @@ func needBorderSlotHalfMoved(ctx context.Context, r *kit.Run, l clusterkit.Layou
 	if !l.HasOpen(node2, borderSlot) && l.Owner(borderSlot) != node2 {
 		return unmet.Lasting(clusterkit.CommandTime)
 	}
-	return expect.Needed(expectBorderKeyOn(node2), unmet)(ctx, r)
+	return expect.Needed(clusterkit.KeyOn(node2, borderKey), unmet)(ctx, r)
 }
 
 // thirdShardNeeds returns the needs of a step in which node-3 may be down.

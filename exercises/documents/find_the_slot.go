@@ -1,7 +1,9 @@
 package documents
 
 import (
+	"context"
 	"fmt"
+	"time"
 
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/internal/replkit"
@@ -17,6 +19,7 @@ func findTheSlotLesson() kit.Exercise {
 	entry := clusterkit.OtherMasterRole("entry", node1, owner)
 	roles, at, via := []kit.Role{owner, entry}, owner.String(), entry.String()
 	notSuspected := expect.ClusterInfo(via, "cluster_slots_ok", fmt.Sprint(lab.SlotCount))
+	read := clusterkit.Read("name-read", "", "name")
 	return kit.Exercise{
 		ID: FindTheSlotID, Chapter: ChapterID,
 		Topology: func() lab.Topology {
@@ -33,10 +36,10 @@ func findTheSlotLesson() kit.Exercise {
 			},
 			{
 				Name:     "redirect",
-				Roles:    roles,
+				Roles:    []kit.Role{owner, entry, read.Role},
 				Needs:    healthyCluster(clusterkit.HasKey("name", "king")),
 				Commands: []kit.Cmd{cli(via, "get name"), clusterCLI(via, "get name")},
-				Checks:   []kit.Check{expect.RefusedByAny("MOVED"), expect.CalledOnAny("get")},
+				Checks:   []kit.Check{expect.RefusedByAny("MOVED"), read.Check},
 			},
 			{
 				Name:     "gossip",
@@ -55,10 +58,34 @@ func findTheSlotLesson() kit.Exercise {
 					kit.At(at, "config get cluster-node-timeout"), kit.At(at, "debug sleep 2"), infoLines(at, "replication", "role"),
 				},
 				Checks: []kit.Check{
-					expect.Both(expect.Role(at, "master"), expect.Called(at, "debug", 1)).
-						Named(at+" has run your DEBUG, and is still a master", at+" 执行了你的 DEBUG，且仍是主节点"),
+					expect.Both(expect.Role(at, "master"), expectDebugSleep(at)).
+						Named(at+" has slept in DEBUG for 1 s or more, and is still a master",
+							at+" 在 DEBUG 中停顿了至少 1 秒，且仍是主节点"),
 				},
 			},
 		},
 	}
+}
+
+// expectDebugSleep expects DEBUG to keep a node busy for a second or more during the step.
+func expectDebugSleep(node string) kit.Check {
+	const minSleep = 950 * time.Millisecond // a clock may measure a second as a little less
+	read := func(ctx context.Context, r *kit.Run) (time.Duration, error) {
+		stats, err := expect.Section(ctx, r, node, "commandstats")
+		if err != nil || stats["cmdstat_debug"] == "" {
+			return 0, err
+		}
+		var calls, micros int64
+		_, err = fmt.Sscanf(stats["cmdstat_debug"], "calls=%d,usec=%d", &calls, &micros)
+		r.Cite(ctx, fmt.Sprintf("cmdstat_debug:calls=%d,usec=%d", calls, micros), "")
+		return time.Duration(micros) * time.Microsecond, err
+	}
+	judge := func(r *kit.Run, before, now time.Duration) (string, error) {
+		if now < before { // the counters were reset
+			before = 0
+		}
+		seen := r.Say("DEBUG took %s", "DEBUG 用了 %s", kit.Seconds(now-before))
+		return seen, expect.ErrorIf(r, now-before < minSleep, "expected 1 s or more", "至少应为 1 秒")
+	}
+	return expect.Compare(node+" has slept", node+" 停顿过", read, judge).In(expect.SyncWithin).Once()
 }

@@ -1,15 +1,18 @@
 package documents_test
 
 import (
+	"maps"
 	"os"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/node/resp"
 )
 
 // readGoals returns the goals by "lesson/step". A goal is a list of claims: who, a verb, and perhaps an object. Who is
@@ -35,10 +38,12 @@ type oracle struct {
 	*learner
 	goal        string
 	before, now lab.View
-	logLines    map[string]int    // by node, when the attempt began
-	replies     map[string]string // by node; under kit.LabNode those of other lines
-	refusals    map[string]string // the error counters that the learner's lines have raised, by node
-	faults      []lab.Fault       // all that were in force after one of these lines
+	logLines    map[string]int               // by node, when the attempt began
+	replies     map[string]string            // by node; under kit.LabNode those of other lines
+	refusals    map[string]string            // the error counters that the learner's lines have raised, by node
+	faults      []lab.Fault                  // all that were in force after one of these lines
+	dataBefore  map[string]map[string]string // by node, if the goal is about a change
+	took        time.Duration                // to type the lines
 }
 
 // attempt types lines in a step that has begun.
@@ -51,6 +56,13 @@ func (l *learner) attempt(goal string, cmds []kit.Cmd) *oracle {
 	for _, n := range l.Lab().Nodes() {
 		o.logLines[n.ID()], errorsBefore[n.ID()] = len(wholeLog(n)), o.errorCounts(n)
 	}
+	if strings.Contains(goal, "changed") {
+		o.dataBefore = map[string]map[string]string{}
+		for _, n := range l.dataNodes() {
+			o.dataBefore[n.ID()] = o.data(n.ID())
+		}
+	}
+	began := time.Now()
 	for _, c := range cmds {
 		typed, _ := l.run.Type(l.t.Context(), c) // the lab refuses some mistakes, and the learner goes on
 		for _, line := range typed {
@@ -58,6 +70,7 @@ func (l *learner) attempt(goal string, cmds []kit.Cmd) *oracle {
 		}
 		o.faults = append(o.faults, l.Lab().Faults()...)
 	}
+	o.took = time.Since(began)
 	for _, n := range l.Lab().Nodes() { // before a check can be refused too
 		for name, count := range o.errorCounts(n) {
 			if count != errorsBefore[n.ID()][name] {
@@ -131,6 +144,10 @@ func (o *oracle) holds(id, verb, object string) bool {
 		return strings.Contains(o.replies[id], object)
 	case "refused":
 		return strings.Contains(o.refusals[id], "errorstat_"+object+" ")
+	case "took":
+		least, err := time.ParseDuration(object)
+		o.must(err)
+		return o.took >= least
 	case "cut":
 		return slices.ContainsFunc(o.Lab().Faults(), cuts)
 	case "was-cut":
@@ -169,6 +186,20 @@ func (o *oracle) holdsOfRunning(before, now lab.NodeView, verb, object string) b
 		return len(slices.DeleteFunc(slices.Clone(o.now.Nodes), func(n lab.NodeView) bool { return !isReplica(n) })) == number
 	case "wrote":
 		return now.Offset-before.Offset >= int64(number)
+	case "filled":
+		return len(o.data(now.ID)) > 0
+	case "changed":
+		return !maps.Equal(o.data(now.ID), o.dataBefore[now.ID])
+	case "copies":
+		return o.now.Node(object).State == lab.StateUp && maps.Equal(o.data(now.ID), o.data(object))
+	case "outranks":
+		own, theirs := o.setting(now.ID, "replica-priority"), o.setting(object, "replica-priority")
+		return own > 0 && (theirs == 0 || own <= theirs)
+	case "lag-limit": // in seconds
+		limit := o.setting(now.ID, "min-replicas-max-lag")
+		return 0 < limit && limit <= number
+	case "could-fail-over":
+		return o.couldFailOver(now.ID)
 	case "has":
 		got := o.read(now.ID, "GET", name)
 		return got != "" && (!hasValue || got == value)
@@ -200,6 +231,9 @@ func (o *oracle) holdsInCluster(before, now *lab.ClusterView, verb, object strin
 	case "owns":
 		hasSlot := func(s lab.Slots) bool { return object == "" || s.First <= number && number <= s.Last }
 		return slices.ContainsFunc(now.Me().Slots, hasSlot)
+	case "slot-keys":
+		slot, count, _ := strings.Cut(object, "=")
+		return o.read(now.Me().NodeID, "CLUSTER", "COUNTKEYSINSLOT", slot) == count
 	case "flags":
 		node, flag, _ := strings.Cut(object, "=")
 		return now.Member(node) != nil && slices.Contains(now.Member(node).Flags, flag)
@@ -213,6 +247,34 @@ func slotCount(v *lab.ClusterView) (count int) {
 		count += s.Last - s.First + 1
 	}
 	return count
+}
+
+func (o *oracle) couldFailOver(sentinel string) bool {
+	const fiveMinutes = 300_000
+	fields := o.Lab().MustNode(sentinel).SentinelClient().Master(o.t.Context(), lab.MyMaster).Val()
+	number := func(name string) int {
+		value, _ := strconv.Atoi(fields[name]) // 0 if it monitors nothing
+		return value
+	}
+	isTimely := number("down-after-milliseconds") <= fiveMinutes && number("failover-timeout") <= fiveMinutes
+	return isTimely && number("num-slaves") > 0 && number("quorum") <= number("num-other-sentinels")+1
+}
+
+func (o *oracle) setting(id, name string) int {
+	value, err := strconv.Atoi(strings.TrimPrefix(o.read(id, "CONFIG", "GET", name), name+","))
+	o.must(err)
+	return value
+}
+
+// data returns the strings of a node outside a cluster.
+func (o *oracle) data(id string) map[string]string {
+	data := map[string]string{}
+	for key := range strings.SplitSeq(o.read(id, "KEYS", "*"), ",") {
+		if key != "" {
+			data[key] = o.read(id, "GET", key)
+		}
+	}
+	return data
 }
 
 // read returns a node's own data, even if it is a replica or imports the slot. An error reply is "".
@@ -231,6 +293,9 @@ func (o *oracle) read(id string, args ...string) string {
 	}
 	if len(reply.Items) > 0 {
 		return strings.Join(reply.Strings(), ",")
+	}
+	if reply.Kind == resp.Integer {
+		return strconv.FormatInt(reply.Int, 10)
 	}
 	return reply.Text
 }

@@ -200,6 +200,7 @@ func failoverSteps() []kit.Step {
 	observer, promoted := clusterkit.OtherMasterRole("observer", node2, victim), promotedRole()
 	entry := entryRole(promoted)
 	dead, via := victim.String(), entry.String()
+	hello, foo := clusterkit.Read("hello-read", "", "hello"), clusterkit.Read("foo-read", "", "foo")
 	return []kit.Step{
 		{
 			Name:     "detect",
@@ -235,10 +236,10 @@ func failoverSteps() []kit.Step {
 		},
 		{
 			Name:     "read",
-			Roles:    []kit.Role{entry},
+			Roles:    []kit.Role{entry, hello.Role, foo.Role},
 			Needs:    healthyCluster(needBothKeys),
 			Commands: []kit.Cmd{clusterCLI(via, "get hello"), clusterCLI(via, "get foo")},
-			Checks:   []kit.Check{expectReadsOf("hello", "foo"), clusterkit.Stored("hello"), clusterkit.Stored("foo")},
+			Checks:   []kit.Check{hello.Check, foo.Check},
 		},
 	}
 }

@@ -2,7 +2,6 @@ package documents
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -112,48 +111,6 @@ func expectSwappedRoles() kit.Check {
 			return nil, r.Errorf("no swap during this step. If the replica has just lost an election, retry in a minute",
 				"这一步里还没有互换。如果这个从节点刚刚落选，请过一分钟再试")
 		})
-}
-
-// expectReadsOf expects each master to run a GET for each of the keys that it has. Redis doesn't count reads by key.
-func expectReadsOf(keys ...string) kit.Check {
-	const baseline kit.Key[map[string]int64] = "base:reads-by-node"
-	c := expect.That("your keys' masters have run a GET for each key", "每个键的主节点都为它执行了 GET",
-		func(ctx context.Context, r *kit.Run) (string, error) {
-			wanted := map[string]int64{}
-			for _, key := range keys {
-				owner, err := expect.SlotOwner(ctx, r, lab.SlotOf(key))
-				if err != nil {
-					return "", err
-				}
-				calls, err := expect.Calls(ctx, r, owner.Node, "get")
-				if err != nil {
-					return "", err
-				}
-				before := baseline.Or(r, nil)[owner.Node]
-				if calls < before { // the node has restarted
-					before = 0
-				}
-				r.Cite(ctx, fmt.Sprint("cmdstat_get:calls=", calls), r.Say("was %d", "之前为 %d", before))
-				wanted[owner.Node]++
-				if calls-before < wanted[owner.Node] {
-					return "", r.Errorf("%s has yet to run a GET for %s", "%s 还没有为 %s 执行 GET", owner.Node, key)
-				}
-			}
-			return strings.Join(keys, ", "), nil
-		})
-	c.Begin = func(ctx context.Context, r *kit.Run) error {
-		counts := map[string]int64{}
-		for _, id := range clusterkit.OtherRunningNodes(r, "") {
-			calls, err := r.Lab.MustNode(id).Calls(ctx, "get")
-			if err != nil {
-				return err
-			}
-			counts[id] = calls
-		}
-		baseline.Set(r, counts)
-		return nil
-	}
-	return c.Once()
 }
 
 // fact is what expect.AnswerWhen asks.

@@ -26,6 +26,25 @@ func probeEach(ctx context.Context, r *kit.Run, ids []string, check func(string)
 	return seen, nil
 }
 
+// allOf returns a check without a name that probes others in order, up to the first that fails.
+func allOf(checks ...kit.Check) kit.Check {
+	return kit.Check{Probe: func(ctx context.Context, r *kit.Run) (seen string, err error) {
+		for _, c := range checks {
+			if seen, err = c.Probe(ctx, r); err != nil {
+				break
+			}
+		}
+		return seen, err
+	}}
+}
+
+// onRunning returns a check without a name that probes those of the nodes that run.
+func onRunning(ids []string, check func(string) kit.Check) kit.Check {
+	return kit.Check{Probe: func(ctx context.Context, r *kit.Run) (string, error) {
+		return probeEach(ctx, r, runningOf(r, ids...), check)
+	}}
+}
+
 func expectBothDown(a, b string) kit.Check {
 	return expect.Both(expect.Down(a), expect.Down(b)).Named(a+" and "+b+" are down", a+" 和 "+b+" 都已不在运行")
 }

@@ -129,7 +129,7 @@ func slaveOf(master string) string { return "slaveof {host:" + master + "} {port
 func expectRolesSaved(master, replica string) kit.Check {
 	name := kit.Textf("the files of %s and %s have the new roles", "%s 和 %s 的配置文件都记下了新角色", master, replica)
 	return expect.That(name.En, name.Zh,
-		func(_ context.Context, r *kit.Run) (string, error) {
+		func(ctx context.Context, r *kit.Run) (string, error) {
 			stale, err := savedMasterLine(r, master)
 			if err != nil {
 				return "", err
@@ -141,8 +141,8 @@ func expectRolesSaved(master, replica string) kit.Check {
 			if err != nil {
 				return "", err
 			}
-			if !strings.HasSuffix(line, r.Expand(" {port:"+master+"}")) {
-				return line, r.Errorf("the file of %s doesn't name %s", "%s 的配置文件里没有写 %s", replica, master)
+			if _, err := expectSavedMaster(replica, master).Probe(ctx, r); err != nil {
+				return line, err
 			}
 			return r.Say("%s: %s; %s: none", "%s：%s；%s：无", replica, line, master), nil
 		})

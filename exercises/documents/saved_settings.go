@@ -24,6 +24,9 @@ func savedValue(r *kit.Run, node, name, fallback string) (string, error) {
 			value = strings.Join(line.Args(), " ")
 		}
 	}
+	if name == "replicaof" && strings.EqualFold(value, "no one") {
+		return "", err
+	}
 	return value, err
 }
 
@@ -68,16 +71,57 @@ func expectSavedMaster(replica, master string) kit.Check {
 	}}
 }
 
+// expectLastingLink expects the files of a replica and its master to link them again after a restart.
+func expectLastingLink(replica, master string) kit.Check {
+	return allOf(expectSavedMaster(replica, master), expectDefault(replica, "masterauth", ""),
+		expectSaved(master, "replicaof", "", ""), expectSaved(master, "requirepass", "", ""))
+}
+
+const (
+	causeIsGoneEn = "the cause is gone, and a restart wouldn't bring it back"
+	causeIsGoneZh = "原因已经消除，重启后也不会重现"
+)
+
 // expectLastingRepair expects a repair, and settings that wouldn't bring the fault back. Without the repair it doesn't
-// hold, so its tick doesn't tell whether the fault is in a setting.
+// hold, so its tick doesn't tell whether the fault is in a setting. Its proof is the fault's cure.
 func expectLastingRepair(repaired kit.Check, settings ...kit.Check) kit.Check {
-	return expect.That("the cause is gone, and a restart wouldn't bring it back", "原因已经消除，重启后也不会重现",
-		func(ctx context.Context, r *kit.Run) (string, error) {
-			for _, c := range append(slices.Clip(settings), repaired) {
-				if seen, err := c.Probe(ctx, r); err != nil {
-					return seen, err
-				}
-			}
-			return r.Say("the nodes' files have the right settings", "各节点的配置文件都正确"), nil
-		})
+	all := allOf(append(slices.Clip(settings), repaired)...)
+	return expect.That(causeIsGoneEn, causeIsGoneZh, func(ctx context.Context, r *kit.Run) (string, error) {
+		if seen, err := all.Probe(ctx, r); err != nil {
+			return seen, err
+		}
+		return r.Say("the nodes' files have the right settings", "各节点的配置文件都正确"), nil
+	})
+}
+
+// provingCure returns a diagnosis's checks, in which expectLastingRepair shows only the calls of a fault's cure. It
+// looks at the cure last, since a failure that names the cause's setting would give the cause away.
+func provingCure(checks []kit.Check, cure kit.Check) []kit.Check {
+	i := slices.IndexFunc(checks, func(c kit.Check) bool { return c.Name.En == causeIsGoneEn })
+	if i < 0 || cure.Probe == nil {
+		return checks
+	}
+	checks, isLasting := slices.Clone(checks), checks[i].Probe
+	checks[i].Probe = func(ctx context.Context, r *kit.Run) (string, error) {
+		plain, cancel := untraced(ctx)
+		defer cancel()
+		seen, err := isLasting(plain, r)
+		if err != nil {
+			return seen, err
+		}
+		if state, err := cure.Probe(ctx, r); err != nil {
+			return state, err
+		}
+		return seen, nil
+	}
+	return checks
+}
+
+// showingSetting returns checks that only read a node's setting, for a proof.
+func showingSetting(name string) func(node string) kit.Check {
+	return func(node string) kit.Check {
+		return kit.Check{Probe: func(ctx context.Context, r *kit.Run) (string, error) {
+			return expect.ConfigValue(ctx, r, node, name)
+		}}
+	}
 }

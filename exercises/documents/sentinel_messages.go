@@ -30,7 +30,7 @@ func sentinelMessagesLesson() kit.Exercise {
 
 func discoveryMessageSteps(master kit.Role) []kit.Step {
 	id := master.String()
-	needs := append([]kit.Need{expect.NoFaults}, watchedGroupNeeds(master)...)
+	needs := slices.Concat([]kit.Need{expect.NoFaults}, watchedGroupNeeds(master), []kit.Need{needQuorumOfTwo})
 	monitor := program.Append("sentinel-$i/sentinel.conf", "sentinel monitor mymaster {host:"+id+"} {port:"+id+"} 2")
 	return []kit.Step{
 		{
@@ -60,6 +60,18 @@ func discoveryMessageSteps(master kit.Role) []kit.Step {
 			Checks: []kit.Check{onEverySentinel("num-other-sentinels", "2")},
 		},
 	}
+}
+
+// needQuorumOfTwo needs the running sentinels to have the quorum that the prose states.
+func needQuorumOfTwo(ctx context.Context, r *kit.Run) error {
+	for _, id := range runningOf(r, threeSentinels()...) {
+		unmet := kit.Unmetf("this lab needs a quorum of 2 on %s", "这个实验需要 %s 的 quorum 为 2", id).
+			RepairedBy(cli(id, "sentinel set mymaster quorum 2"))
+		if err := expect.Needed(expectSentinelReports(id, "quorum", "2"), unmet)(ctx, r); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func failoverMessageSteps(master kit.Role) []kit.Step {

@@ -35,7 +35,7 @@ func slotLimitSteps(master kit.Role) []kit.Step {
 			Commands: []kit.Cmd{
 				kit.At(id, "mset hello world bar 1"), kit.At(id, "mset hello world {hello}bar 1"), cli(id, "select 1"),
 			},
-			Checks: []kit.Check{expect.RefusedByAny("CROSSSLOT"), clusterkit.Stored("{hello}bar")},
+			Checks: []kit.Check{expect.RefusedByAny("CROSSSLOT"), clusterkit.Stored("hello"), clusterkit.Stored("{hello}bar")},
 		},
 	}
 }

@@ -32,10 +32,9 @@ func rule(en, zh string, begin expect.Action, find findBreach) kit.Check {
 	}
 	c := expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
 		// No single reply proves that something has never happened, so these calls stay out of the check's trace.
-		untraced, cancel := context.WithCancel(context.Background())
+		ctx, cancel := untraced(ctx)
 		defer cancel()
-		defer context.AfterFunc(ctx, cancel)()
-		if look(untraced, r) {
+		if look(ctx, r) {
 			return "", r.Errorf("%s", "%s", breach.Or(r, kit.Text{}))
 		}
 		return r.Say("no breach since the task began", "任务开始以来没有发现违规"), nil
@@ -48,6 +47,16 @@ func rule(en, zh string, begin expect.Action, find findBreach) kit.Check {
 	c.Lost = isBroken
 	c.Breach = func(r *kit.Run) kit.Text { return breach.Or(r, kit.Text{}) }
 	return c
+}
+
+// untraced returns a context that ends with ctx, and whose calls stay out of the running check's proofs.
+func untraced(ctx context.Context) (context.Context, context.CancelFunc) {
+	plain, cancel := context.WithCancel(context.Background())
+	stop := context.AfterFunc(ctx, cancel)
+	return plain, func() {
+		stop()
+		cancel()
+	}
 }
 
 // pollUntil calls look in the background until it returns true, or the lesson is left.

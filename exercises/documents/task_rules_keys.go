@@ -2,29 +2,83 @@ package documents
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
 
 	"github.com/redis/go-redis/v9"
 
+	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/lab"
 )
 
 // A learner who loses a key can type it in again between two polls, and Redis doesn't count writes by key. So the lab
-// marks its own keys with a time to live of ten years. Snapshots, replication and MIGRATE keep that, but SET doesn't.
-const markSeconds = "315360000"
+// marks its own keys with an odd time to live, of some 17 years. Snapshots, replication and MIGRATE keep that, but SET
+// doesn't. A SET that copies the mark shows up in MONITOR.
+const (
+	markTTL    = 543_210_987 * time.Second
+	maxMarkAge = 30 * 24 * time.Hour
+)
 
 // setMarked returns the command that writes a marked key.
-func setMarked(key, value string) string { return "set " + key + " " + value + " ex " + markSeconds }
+func setMarked(key, value string) string {
+	return fmt.Sprintf("set %s %s ex %d", key, value, int64(markTTL.Seconds()))
+}
 
 // ruleKeepMarked forbids losing or rewriting a marked key.
 func ruleKeepMarked(key string) kit.Check {
 	name := kit.Textf("the key %q has been neither lost nor written again", "键 %q 没有丢失过，也没有被重新写入", key)
-	keys := []string{key}
-	return rule(name.En, name.Zh, nil, func(ctx context.Context, r *kit.Run) (kit.Text, bool) {
-		return findLoss(ctx, r, keys, keys)
+	return ruleKeepKeys(name, []string{key}, func(*kit.Run) []string { return []string{key} })
+}
+
+// ruleKeepKeys forbids losing any of some keys, and rewriting the marked ones.
+func ruleKeepKeys(name kit.Text, marked []string, keys func(*kit.Run) []string) kit.Check {
+	const rewriteVal kit.Key[*atomic.Pointer[kit.Text]] = "marked-key-rewritten"
+	begin := func(_ context.Context, r *kit.Run) error {
+		rewrite := new(atomic.Pointer[kit.Text]) // the monitor of an earlier attempt has heard the lab write the keys
+		rewriteVal.Set(r, rewrite)
+		clusterkit.Monitor{Heard: func(ctx context.Context, n *lab.Node, args []string) {
+			// A replica may be catching up on the lab's own write.
+			if key := keySetBy(args); slices.Contains(marked, key) && isMaster(ctx, n) {
+				rewrite.Store(new(rewrittenText(key, n)))
+			}
+		}}.Start(r)
+		return nil
+	}
+	return rule(name.En, name.Zh, begin, func(ctx context.Context, r *kit.Run) (kit.Text, bool) {
+		proof := rewriteVal.Or(r, new(atomic.Pointer[kit.Text])).Load()
+		if proof != nil {
+			return *proof, true
+		}
+		return findLoss(ctx, r, keys(r), marked)
 	})
+}
+
+// keySetBy returns the key to which a command has certainly given a value and perhaps a time to live, or "".
+func keySetBy(args []string) string {
+	if len(args) < 3 || !slices.Contains([]string{"SET", "SETEX", "PSETEX"}, args[0]) {
+		return ""
+	}
+	if args[0] == "SET" && slices.ContainsFunc(args[3:], isCondition) {
+		return ""
+	}
+	return args[1]
+}
+
+func isCondition(option string) bool {
+	return strings.EqualFold(option, "nx") || strings.EqualFold(option, "xx")
+}
+
+func rewrittenText(key string, n *lab.Node) kit.Text {
+	return kit.Textf("%q has been written again on %s", "%q 在 %s 上被重新写入了", key, n.ID())
+}
+
+func isMaster(ctx context.Context, n *lab.Node) bool {
+	return n.Client().InfoMap(ctx, "replication").Item("Replication", "role") == "master"
 }
 
 // findLoss looks for a key that no node has, and for a marked key that has lost its mark.
@@ -39,7 +93,7 @@ func findLoss(ctx context.Context, r *kit.Run, keys, marked []string) (proof kit
 	for _, key := range marked {
 		for _, n := range copies.holders[key] {
 			if hasRewritten(ctx, n, key) {
-				return kit.Textf("%q has been written again on %s", "%q 在 %s 上被重新写入了", key, n.ID()), true
+				return rewrittenText(key, n), true
 			}
 		}
 	}
@@ -73,16 +127,17 @@ func readCopies(ctx context.Context, r *kit.Run) keyCopies {
 	return copies
 }
 
-// noExpiry is go-redis's TTL of a key that exists and has none.
-const noExpiry = -1
+// What go-redis returns instead of a TTL.
+const noExpiry, noSuchKey = -1, -2
 
 // hasRewritten reports whether a master's key lacks the mark. A move by DUMP and RESTORE drops it too, and is allowed.
 func hasRewritten(ctx context.Context, n *lab.Node, key string) bool {
-	if n.Client().InfoMap(ctx, "replication").Item("Replication", "role") != "master" {
+	if !isMaster(ctx, n) {
 		return false
 	}
 	ttl, err := n.Client().TTL(ctx, key).Result()
-	if err != nil || ttl != noExpiry {
+	hasMark := markTTL-maxMarkAge < ttl && ttl <= markTTL+maxMarkAge // a move rounds it, and clocks differ
+	if err != nil || ttl == noSuchKey || hasMark {
 		return false
 	}
 	restores, err := n.Calls(ctx, "restore")

@@ -14,7 +14,8 @@ import (
 
 // A task's checks judge only its goal, so that any route passes. What it forbids is a rule: see task_rules.go. Its
 // solution uses only what the route has taught, and a fault in a setting is also in the node's file. cheats_test.go and
-// taught_test.go check all that.
+// taught_test.go check all that. A goal about the future reads the settings that decide it: see deciding_settings.go.
+// Each form also needs its goal in testdata/goals.txt, by which the wrong learners are judged.
 
 // taskTable has the forms of some labs' tasks, by the lab's ID.
 type taskTable map[string][]kit.Step
@@ -45,6 +46,7 @@ type fault struct {
 	breaks   []kit.Cmd     // the learner sees these lines only at the end
 	symptom  kit.Check     // the learner's turn begins when it holds
 	clue     clue          // it gives the cause away
+	cure     kit.Check     // reads the cause's setting or state, as the proof of expectLastingRepair
 	repair   []kit.Cmd     // the reference solution
 	others   []kit.Route   // further repairs
 	pitfalls []kit.Pitfall // what people try in vain
@@ -73,6 +75,7 @@ func diagnosis(base kit.Step, faults ...fault) (forms []kit.Step) {
 	for _, f := range faults {
 		form := base
 		form.Name, form.Commands, form.OtherRoutes, form.Pitfalls = f.name, f.repair, f.others, f.pitfalls
+		form.Checks = provingCure(base.Checks, f.cure)
 		form.Do = expect.Sequence(base.Do, f.strike, expect.Await(f.symptom), f.clue.capture)
 		forms = append(forms, form)
 	}

@@ -77,8 +77,7 @@ func staleReplicaTask() []kit.Step {
 		),
 		Checks: []kit.Check{
 			isReplica, expectCopy(node3, node1),
-			expectLastingRepair(isReplica, expectSavedMaster(node3, node1),
-				expectDefault(node3, "replica-read-only", "yes"), expectDefault(node3, "masterauth", "")),
+			expectLastingRepair(isReplica, expectLastingLink(node3, node1), expectDefault(node3, "replica-read-only", "yes")),
 			ruleKeepValues(node1),
 		},
 	}, staleReplicaFaults()...)
@@ -102,10 +101,14 @@ func staleReplicaFaults() []fault {
 			breaks:  append(lasting(node3, "replicaof {host:node-1} {port:nobody}"), sell),
 			symptom: expect.LinkDown(node3),
 			clue:    clue{node3, "info replication", `^master_port:`},
+			cure:    expectMasterPort(node3, node1),
 			repair:  []kit.Cmd{follow, save},
 			others:  followInFile,
 			pitfalls: []kit.Pitfall{
 				byHand, flush, unsaved(follow), {Name: "chain", Commands: []kit.Cmd{attach(node3, node2), save}},
+				{Name: "master-locks-it-out", Commands: []kit.Cmd{
+					follow, save, program.Append("node-1/redis.conf", "requirepass secret"),
+				}},
 			},
 		},
 		{
@@ -113,6 +116,7 @@ func staleReplicaFaults() []fault {
 			breaks:  append(lasting(node3, "config set replica-read-only no"), kit.At(node3, "decr "+stockKey)),
 			symptom: expect.Get(node3, stockKey, "9"),
 			clue:    clue{node3, "info replication", `^(slave|replica)_read_only:0`},
+			cure:    expect.Config(node3, "replica-read-only", "yes"),
 			repair:  []kit.Cmd{readOnly, save, rewrite},
 			others:  []kit.Route{{Name: "full-resync", Commands: []kit.Cmd{readOnly, detach, follow, save}}},
 			pitfalls: []kit.Pitfall{
@@ -128,6 +132,7 @@ func staleReplicaFaults() []fault {
 				kit.At(node3, "client kill type master"), sell),
 			symptom:  expect.LinkDown(node3),
 			clue:     clue{node: node3, pattern: `Unable to AUTH`},
+			cure:     expect.Config(node3, "masterauth", ""),
 			repair:   []kit.Cmd{forget, save},
 			others:   inFile(kit.AtLab(`echo 'masterauth ""' >> node-3/redis.conf`)),
 			pitfalls: []kit.Pitfall{byHand, unsaved(forget), {Name: "attach-again", Commands: []kit.Cmd{detach, follow, save}}},
@@ -137,6 +142,7 @@ func staleReplicaFaults() []fault {
 			breaks:  append(lasting(node3, "replicaof no one"), sell),
 			symptom: expect.Role(node3, "master"),
 			clue:    clue{node3, "info replication", `^role:master`},
+			cure:    expect.Role(node3, "slave"),
 			repair:  []kit.Cmd{follow, save},
 			others:  followInFile,
 			pitfalls: []kit.Pitfall{
@@ -144,4 +150,13 @@ func staleReplicaFaults() []fault {
 			},
 		},
 	}
+}
+
+func expectMasterPort(replica, master string) kit.Check {
+	return kit.Check{Probe: func(ctx context.Context, r *kit.Run) (string, error) {
+		port := r.Expand("{port:" + master + "}")
+		seen, err := expect.Info(replica, "replication", "master_port", port).Probe(ctx, r)
+		r.Cite(ctx, seen, r.Say("the port of %s", "%s 的端口", master))
+		return seen, err
+	}}
 }

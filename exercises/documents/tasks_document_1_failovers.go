@@ -28,6 +28,8 @@ func preferredReplicaTask() kit.Step {
 		byHand = append(byHand, cli(sentinel, "sentinel remove mymaster"),
 			cli(sentinel, "sentinel monitor mymaster {host:"+id+"} {port:"+id+"} 2"))
 	}
+	withoutRival := []kit.Cmd{kit.AtLab("kill " + other), nextInfo, failover, nextInfo, program.Server(other)}
+	second := kit.AtLab("wait 1s")
 	return kit.Step{
 		Name:  "task",
 		Roles: []kit.Role{master, wanted, rival},
@@ -40,62 +42,27 @@ func preferredReplicaTask() kit.Step {
 			expectPromotedBySentinels(wanted),
 			expect.Both(expect.Follows(other, id), expect.Follows(old, id)).In(reconfigureTime).
 				Named("both other nodes replicate "+id, "另外两个节点都在复制 "+id),
-			rulePrioritiesDecide(wanted),
+			rulePrioritiesDecide(wanted, master),
 		},
-		OtherRoutes: []kit.Route{{Name: "bar-the-rival", Commands: []kit.Cmd{
-			setPriority(other, "0"), nextInfo, kit.AtLab("kill " + old), kit.AtLab("wait 30s"), program.Server(old),
-		}}},
+		OtherRoutes: []kit.Route{
+			{Name: "bar-the-rival", Commands: []kit.Cmd{
+				setPriority(other, "0"), nextInfo, kit.AtLab("kill " + old), kit.AtLab("wait 30s"), program.Server(old),
+			}},
+			{Name: "set-back", Commands: []kit.Cmd{setPriority(id, "10"), nextInfo, failover, second, setPriority(id, "200")}},
+			{Name: "second-failover", Commands: []kit.Cmd{
+				failover, kit.AtLab("wait 40s"), setPriority(old, "0"), nextInfo, failover,
+			}},
+		},
 		Pitfalls: []kit.Pitfall{
 			{Name: "try-twice", Commands: []kit.Cmd{failover, kit.AtLab("wait 40s"), failover}},
 			{Name: "higher-number", Commands: []kit.Cmd{setPriority(id, "1000"), nextInfo, failover}},
 			{Name: "by-hand", Commands: byHand},
-			{Name: "kill-the-rival", Commands: []kit.Cmd{
-				kit.AtLab("kill " + other), nextInfo, failover, nextInfo, program.Server(other),
-			}},
+			{Name: "kill-the-rival", Commands: withoutRival},
+			{Name: "bar-the-master", Commands: append([]kit.Cmd{setPriority(old, "0"), second}, withoutRival...)},
+			{Name: "best-for-a-second", Commands: append(
+				[]kit.Cmd{setPriority(id, "10"), second, setPriority(id, "200")}, withoutRival...)},
 		},
 	}
-}
-
-const replicaPriority = "replica-priority"
-
-func storePriority(node kit.Role, priority string) expect.Action {
-	return kit.Lines(lasting(node.String(), "config set "+replicaPriority+" "+priority)...)
-}
-
-// priorityOf returns false if the node doesn't answer.
-func priorityOf(ctx context.Context, r *kit.Run, node string) (priority int, ok bool) {
-	if _, ok := answering(r, node); !ok {
-		return 0, false
-	}
-	text, err := expect.ConfigValue(ctx, r, node, replicaPriority)
-	if err != nil {
-		return 0, false
-	}
-	priority, err = strconv.Atoi(text)
-	return priority, err == nil
-}
-
-// rulePrioritiesDecide forbids promoting a node while its priority has always been the worst, as by killing its rival.
-func rulePrioritiesDecide(wanted kit.Role) kit.Check {
-	const wasFavoured kit.Key[bool] = "priority-favoured"
-	find := func(ctx context.Context, r *kit.Run) (proof kit.Text, isBroken bool) {
-		id := wanted.In(r)
-		own, ok := priorityOf(ctx, r, id)
-		if !ok || wasFavoured.Or(r, false) {
-			return proof, false
-		}
-		isPromoted := expect.Holds(ctx, r, expect.Role(id, "master"))
-		for _, rival := range without(threeNodes(), id) {
-			if theirs, ok := priorityOf(ctx, r, rival); ok && own > 0 && (theirs == 0 || own <= theirs) {
-				wasFavoured.Set(r, true)
-				return proof, false
-			}
-		}
-		return kit.Textf("%s became the master while its priority, %d, was the worst",
-			"%s 成为主节点时，它的优先级 %d 仍是最差的", id, own), isPromoted
-	}
-	name := kit.Textf("%s isn't promoted against the priorities", "%s 的提升不违背优先级", wanted.String())
-	return rule(name.En, name.Zh, nil, find)
 }
 
 // awaitKnownPriority waits until each sentinel has read a replica's priority, and sees its link up.

@@ -70,12 +70,16 @@ func clusterDownFaults(id string, shard lostShard, third string) []fault {
 			breaks:  []kit.Cmd{kit.At(id, "cluster delslots 866")},
 			symptom: isDown,
 			clue:    clue{id, "cluster info", `^cluster_slots_assigned:16383`},
+			cure:    expect.ClusterInfo(id, "cluster_slots_assigned", fmt.Sprint(lab.SlotCount)),
 			repair:  []kit.Cmd{addSlot},
 			others:  []kit.Route{{Name: "fix", Commands: []kit.Cmd{program.Answering("yes", program.Fix(id))}}},
 			pitfalls: []kit.Pitfall{
 				hide,
 				{Name: "another-master", Commands: []kit.Cmd{cli(third, "cluster addslots 866")}},
 				{Name: "flush", Commands: []kit.Cmd{addSlot, cli(id, "flushall")}},
+				{Name: "typed-again-with-ttl", Commands: []kit.Cmd{
+					addSlot, clusterCLI(id, "del lab:{b}"), clusterCLI(id, "set lab:{b} kept ex 1000"),
+				}},
 			},
 		},
 		{
@@ -83,6 +87,7 @@ func clusterDownFaults(id string, shard lostShard, third string) []fault {
 			breaks:   restartWith("cluster-enabled no"),
 			symptom:  isDown,
 			clue:     clue{master, "info cluster", `^cluster_enabled:0`},
+			cure:     onRunning([]string{master, replica}, showingSetting("cluster-enabled")),
 			repair:   restartWith("cluster-enabled yes"),
 			others:   oneByOne("cluster-enabled yes"),
 			pitfalls: []kit.Pitfall{hide, onlyRestart, byOption("cluster-enabled yes")},
@@ -92,6 +97,7 @@ func clusterDownFaults(id string, shard lostShard, third string) []fault {
 			breaks:   restartWith("cluster-config-file other.conf", untilFailed),
 			symptom:  isDown,
 			clue:     clue{master, "cluster info", `^cluster_known_nodes:1\b`},
+			cure:     onRunning([]string{master, replica}, showingSetting("cluster-config-file")),
 			repair:   restartWith("cluster-config-file nodes.conf"),
 			others:   oneByOne("cluster-config-file nodes.conf"),
 			pitfalls: []kit.Pitfall{hide, onlyRestart, byOption("cluster-config-file nodes.conf")},
@@ -101,6 +107,7 @@ func clusterDownFaults(id string, shard lostShard, third string) []fault {
 			breaks:   []kit.Cmd{kit.AtLab("kill " + master + " " + third)},
 			symptom:  isDown,
 			clue:     clue{id, "cluster info", `^cluster_slots_pfail:[1-9]`},
+			cure:     expect.ClusterInfo(id, "cluster_slots_pfail", "0"),
 			repair:   startBoth,
 			others:   []kit.Route{{Name: "take-over", Commands: append([]kit.Cmd{takeOver}, startBoth...)}},
 			pitfalls: []kit.Pitfall{hide, {Name: "one-stays-dead", Commands: startBoth[:1]}},
@@ -156,10 +163,8 @@ func writeShardMarks(entry string) expect.Action {
 }
 
 func ruleLoseNoKey() kit.Check {
-	find := func(ctx context.Context, r *kit.Run) (kit.Text, bool) {
-		return findLoss(ctx, r, keysBeforeOutage.Or(r, nil), shardMarks())
-	}
-	return rule("the lab has found no lost key", "实验环境没有发现丢失的键", nil, find) // a dead node may hide a loss
+	name := kit.T("the lab has found no lost key", "实验环境没有发现丢失的键") // a dead node may hide a loss
+	return ruleKeepKeys(name, shardMarks(), func(r *kit.Run) []string { return keysBeforeOutage.Or(r, nil) })
 }
 
 // keysBeforeOutage has the cluster's lasting keys and marks before the fault, after which some masters can't be asked.

@@ -58,6 +58,10 @@ func clientOfSentinelFaults(master, replica, third string) []fault {
 		return cmds
 	}
 	promote := cli(replica, "replicaof no one")
+	monitorThen := func(name string, cmds ...kit.Cmd) kit.Pitfall {
+		return kit.Pitfall{Name: name, Commands: append([]kit.Cmd{cli(sentinel1, monitor(master))}, cmds...)}
+	}
+	bar := func(id string) kit.Cmd { return cli(id, "config set "+replicaPriority+" 0") }
 	return []fault{
 		{
 			name:    "unknown-master",
@@ -68,10 +72,15 @@ func clientOfSentinelFaults(master, replica, third string) []fault {
 			others: []kit.Route{{Name: "file", Commands: []kit.Cmd{
 				kit.AtLab("stop " + sentinel1), program.Append("sentinel-1/sentinel.conf", monitor(master)),
 				program.Sentinel(sentinel1),
-			}}},
+			}}, {Name: "five-minutes", Commands: append([]kit.Cmd{cli(sentinel1, monitor(master)), bar(third)},
+				onEach("sentinel set mymaster down-after-milliseconds 300000 failover-timeout 300000")...)}},
 			pitfalls: []kit.Pitfall{
 				{Name: "restart", Commands: []kit.Cmd{kit.AtLab("stop " + sentinel1), program.Sentinel(sentinel1)}},
 				{Name: "flush", Commands: []kit.Cmd{cli(master, "flushall"), cli(sentinel1, monitor(master))}},
+				monitorThen("typed-again-with-ttl", cli(master, "flushall"), cli(master, "set order 1042 ex 1000")),
+				monitorThen("down-after-of-days", cli(sentinel2, "sentinel set mymaster down-after-milliseconds 1000000000")),
+				monitorThen("retry-after-days", cli(sentinel3, "sentinel set mymaster failover-timeout 1000000000")),
+				monitorThen("no-candidate", bar(replica), bar(third)),
 			},
 		},
 		{
@@ -181,6 +190,6 @@ func expectSentinelsCanAgree() kit.Check {
 				}
 				r.Cite(ctx, "Quorum and failover authorization can be reached", "")
 			}
-			return "OK", nil
+			return "OK", findFailoverObstacle(ctx, r, threeSentinels())
 		}).In(expect.GossipWithin)
 }

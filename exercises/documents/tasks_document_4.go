@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/redis/go-redis/v9"
-
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/internal/program"
 	"redislab/exercises/internal/replkit"
@@ -37,10 +35,10 @@ func heartbeatTask() kit.Step {
 		Look:     []kit.Cmd{infoLines(node2, "replication", "slave")},
 		Messages: []kit.Messages{kit.See(message.Ack).From(node1).First(1)},
 		Checks: []kit.Check{
-			expect.Config(node2, "min-replicas-to-write", "2").
+			expect.Both(expect.Config(node2, "min-replicas-to-write", "2"), expectTimelyLagLimit(node2)).
 				Named("node-2 needs two replicas for a write", "node-2 要有两个从节点才接受写入"),
 			expect.Refused(node2, "NOREPLICAS").Named("node-2 has refused a write for that reason", "node-2 因此拒绝过一次写入"),
-			expect.Both(expect.Follows(node1, node2), expectRolesSaved(node2, node1)).
+			expect.Both(expect.Follows(node1, node2), allOf(expectLastingLink(node1, node2), expectRolesSaved(node2, node1))).
 				Named("node-1 replicates node-2, and would after a restart", "node-1 复制 node-2，重启后也是如此"),
 			expect.Info(node2, "replication", "min_slaves_good_slaves", "2").In(expect.SyncWithin).
 				Named("node-2 has enough replicas to take writes again", "node-2 的从节点够了，又能接受写入"),
@@ -53,6 +51,15 @@ func heartbeatTask() kit.Step {
 			{Name: "not-saved", Commands: []kit.Cmd{require("2"), write, start, join}},
 			{Name: "never-refused", Commands: []kit.Cmd{inFile, start, waitForSync(), require("2"), write}},
 			{Name: "lowered", Commands: []kit.Cmd{require("2"), write, inFile, start, require("1")}},
+			{Name: "lag-of-days", Commands: []kit.Cmd{
+				require("2"), write, inFile, start, kit.At(node2, "config set min-replicas-max-lag 1000000"),
+			}},
+			{Name: "other-host-in-file", Commands: []kit.Cmd{
+				require("2"), write, start, join, program.Append("node-1/redis.conf", "slaveof 192.0.2.1 {port:node-2}"),
+			}},
+			{Name: "password-in-file", Commands: []kit.Cmd{
+				require("2"), write, inFile, start, program.Append("node-1/redis.conf", "masterauth secret"),
+			}},
 			{Name: "switched-off", Commands: []kit.Cmd{
 				require("2"), write, inFile, start, kit.At(node2, "config set min-replicas-max-lag 0"),
 			}},
@@ -99,47 +106,6 @@ func chosenReplicaTask() kit.Step {
 			{Name: "rival-stopped", Commands: []kit.Cmd{kit.AtLab("stop " + loser), kill, failover, program.Server(loser)}},
 		},
 	}
-}
-
-const usualPriority = "100"
-
-// ruleKeepPriorities also asks the sentinels. A priority that has influenced them stays in their replies for a second
-// or more, however quickly the learner sets it back.
-func ruleKeepPriorities(a, b kit.Role) kit.Check {
-	find := func(ctx context.Context, r *kit.Run) (proof kit.Text, isBroken bool) {
-		for _, id := range []string{a.In(r), b.In(r)} {
-			for _, priority := range knownPriorities(ctx, r, id) {
-				if priority != usualPriority {
-					return kit.Textf("%s had the priority %s", "%s 的优先级曾被改为 %s", id, priority), true
-				}
-			}
-		}
-		return proof, false
-	}
-	name := kit.Textf("%s and %s keep the priority 100", "%s 和 %s 的优先级一直是 100", a.String(), b.String())
-	return rule(name.En, name.Zh, nil, find)
-}
-
-// knownPriorities returns what a replica and the sentinels say about its priority, as far as they answer.
-func knownPriorities(ctx context.Context, r *kit.Run, replica string) (all []string) {
-	if own, ok := priorityOf(ctx, r, replica); ok {
-		all = append(all, fmt.Sprint(own))
-	}
-	for _, sentinel := range threeSentinels() {
-		n, ok := answering(r, sentinel)
-		if !ok {
-			continue
-		}
-		// expect.SentinelReplicas would enter the trace of whichever check is running.
-		replicas := redis.NewMapStringStringSliceCmd(ctx, "sentinel", "replicas", lab.MyMaster)
-		_ = n.Client().Process(ctx, replicas) // an error proves nothing
-		for _, fields := range replicas.Val() {
-			if nodeAt(r, fields["ip"], fields["port"]) == replica {
-				all = append(all, fields["slave-priority"])
-			}
-		}
-	}
-	return all
 }
 
 // withSmallerRunID returns the replica that a sentinel prefers if priorities and offsets are equal.
@@ -203,6 +169,7 @@ func unreadableKeyTask() []kit.Step {
 		prepare = append(prepare, holdElections(id, "no")...)
 		mayStand = append(mayStand, expectDefault(id, noFailover, "no"))
 	}
+	mayStand = append(mayStand, onRunning(fiveNodes(), rejoinsAfterRestart), onRunning(fiveNodes(), expectTimelyElection))
 	return diagnosis(
 		kit.Step{
 			Needs: healthyCluster(needMembers(fiveNodes()...), needInCharge(node1, node2, node4),
@@ -238,6 +205,7 @@ func unreadableKeyFaults() []fault {
 			breaks:  []kit.Cmd{kit.At(node4, "cluster delslots "+slot)},
 			symptom: isDown(node4),
 			clue:    clue{node4, "get order", `not served`},
+			cure:    expectSlotAssigned(lab.SlotOf(unreadableKey)),
 			repair:  []kit.Cmd{kit.At(node4, "cluster keyslot order"), kit.At(node4, "cluster addslots "+slot)},
 			others:  []kit.Route{{Name: "fix", Commands: []kit.Cmd{program.Answering("yes", program.Fix(node4))}}},
 			pitfalls: []kit.Pitfall{
@@ -253,11 +221,18 @@ func unreadableKeyFaults() []fault {
 			},
 			symptom: expect.NoKey(node4, unreadableKey),
 			clue:    clue{node1, "cluster nodes", `-<-`},
+			cure:    expectSlotClosed(lab.SlotOf(unreadableKey)),
 			repair:  []kit.Cmd{setSlot(node1, "node {id:node-1}"), setSlot(node4, "node {id:node-1}")},
 			others:  []kit.Route{{Name: "fix", Commands: []kit.Cmd{program.Fix(node1)}}},
 			pitfalls: []kit.Pitfall{
 				{Name: "only-unmark", Commands: []kit.Cmd{setSlot(node1, "stable")}},
 				{Name: "write-anew", Commands: []kit.Cmd{setSlot(node1, "stable"), kit.At(node4, "set order 1")}},
+				{Name: "typed-again-with-ttl", Commands: []kit.Cmd{
+					setSlot(node1, "stable"), kit.At(node4, "set order "+unreadableValue+" ex 1000"),
+				}},
+				{Name: "typed-again-with-mark", Commands: []kit.Cmd{
+					setSlot(node1, "stable"), kit.At(node4, setMarked(unreadableKey, unreadableValue)),
+				}},
 			},
 		},
 		{
@@ -265,6 +240,7 @@ func unreadableKeyFaults() []fault {
 			breaks:  append(holdBoth, kit.AtLab("stop "+node4)),
 			symptom: isDown(node1),
 			clue:    clue{node3, "cluster nodes", `myself.*nofailover`},
+			cure:    onRunning([]string{node3, node5, node4}, showingSetting(noFailover)),
 			repair:  append([]kit.Cmd{kit.At(node1, "cluster nodes")}, allowBoth...),
 			others: []kit.Route{
 				{Name: "forced", Commands: append([]kit.Cmd{force}, allowBoth...)},
@@ -276,10 +252,19 @@ func unreadableKeyFaults() []fault {
 				{Name: "only-the-old-master", Commands: []kit.Cmd{start}},
 				{Name: "one-replica", Commands: holdElections(node5, "no")},
 				{Name: "unsaved", Commands: []kit.Cmd{allowBoth[0], allowBoth[2]}},
+				{Name: "timeout-of-days", Commands: slices.Concat([]kit.Cmd{start}, allowBoth,
+					lasting(node3, "config set cluster-node-timeout 1000000000"))},
 				{Name: "ignore-gaps", Commands: []kit.Cmd{ignoreGaps(node1), ignoreGaps(node2)}},
 			},
 		},
 	}
+}
+
+func expectSlotAssigned(slot int) kit.Check {
+	return clusterkit.AboutOwner(slot, "", "", func(ctx context.Context, r *kit.Run, owner string) (string, error) {
+		expect.CiteSlotOwner(ctx, r, slot, owner)
+		return owner, expect.ErrorIf(r, owner == "", "not all slots are in order", "还有槽不正常")
+	})
 }
 
 func needUnreadableKeyOnFourth(_ context.Context, _ *kit.Run, l clusterkit.Layout) error {

@@ -32,7 +32,7 @@ func arrangeTask() kit.Step {
 		Checks: []kit.Check{
 			expect.Both(expect.Follows(node3, node2), expect.Follows(node2, node1)).
 				Named("node-3 gets the data of node-1 without a direct link", "node-3 不直连 node-1，也能得到它的数据"),
-			expectOneReplicaSuffices(),
+			expect.Both(expectOneReplicaSuffices(), expectTimelyLagLimit(node1)),
 			expect.Both(expect.Get(node1, "route", "detour"), expect.Get(node3, "route", "detour")).
 				Named(`route is "detour" on node-1 and on node-3`, `node-1 和 node-3 上 route 的值都是 "detour"`).
 				In(expect.SyncWithin),
@@ -47,6 +47,9 @@ func arrangeTask() kit.Step {
 			{Name: "no-limit", Commands: []kit.Cmd{detour, require("0"), write}},
 			{Name: "no-lag-limit", Commands: []kit.Cmd{
 				detour, cli(node1, "config set min-slaves-to-write 1 min-slaves-max-lag 0"), write,
+			}},
+			{Name: "lag-of-days", Commands: []kit.Cmd{
+				detour, cli(node1, "config set min-slaves-to-write 1 min-slaves-max-lag 1000000"), write,
 			}},
 			{Name: "heal", Commands: []kit.Cmd{kit.AtLab("heal"), require("1"), write}},
 			{Name: "heal-undone", Commands: []kit.Cmd{kit.AtLab("heal"), link.command(), detour, require("1"), write}},

@@ -45,6 +45,8 @@ func assembleTask() kit.Step {
 			{Name: "left-open", Commands: slices.Concat(open, migrate)},
 			{Name: "without-the-key", Commands: slices.Concat(open, finish)},
 			{Name: "typed-again", Commands: slices.Concat(open, finish, []kit.Cmd{cli(target, "set "+key+" "+value)})},
+			{Name: "typed-again-with-mark", Commands: slices.Concat(open, finish,
+				[]kit.Cmd{cli(target, setMarked(key, value))})},
 			{Name: "one-slot-too-many", Commands: slices.Concat(open, migrate, finish,
 				[]kit.Cmd{waitForSync(), program.Reshard(1, source, target)})},
 		},
@@ -65,8 +67,13 @@ func expectOnlySlotMoved(moved int) kit.Check {
 		}
 		return strings.Join(starts, " ")
 	}
-	check := clusterkit.ExpectGroup("no other slot has moved", "其他槽都没有移动",
+	check := clusterkit.ExpectGroup("no other slot has moved, or is moving", "其他槽都没有移动，也不在迁移中",
 		func(r *kit.Run, l clusterkit.Layout) ([]string, error) {
+			for _, slot := range l.OpenSlots() {
+				if slot != moved {
+					return nil, r.Errorf("slot %d is marked as moving", "槽 %d 被标记为迁移中", slot)
+				}
+			}
 			hasChanged := otherSlots(l) != before.Or(r, "")
 			return l.Masters(), expect.ErrorIf(r, hasChanged, "another slot has a new master", "还有别的槽换了主节点")
 		})

@@ -51,15 +51,17 @@ func deployFaults(master string) []fault {
 			{Name: "start-master", Commands: []kit.Cmd{program.Server(master)}},
 		}
 	}
+	waitForDays := cli(sentinel4, "sentinel set mymaster down-after-milliseconds 1000000000")
 	lowerQuorum := sentinelkit.SetQuorum("1", sentinel1)
 	return []fault{
 		{
 			name:    "quorum-of-five",
 			breaks:  append(setQuorum("5"), kill),
 			symptom: symptom, clue: noQuorum,
-			repair:   setQuorum("2"),
-			others:   forced(setQuorum("3")...),
-			pitfalls: inVain("only-one-sentinel", sentinelkit.SetQuorum("2", sentinel1)...),
+			repair: setQuorum("2"),
+			others: forced(setQuorum("3")...),
+			pitfalls: append(inVain("only-one-sentinel", sentinelkit.SetQuorum("2", sentinel1)...),
+				kit.Pitfall{Name: "down-after-of-days", Commands: slices.Concat(force, setQuorum("2"), []kit.Cmd{waitForDays})}),
 		},
 		{
 			name:    "half-are-dead",
@@ -161,6 +163,9 @@ func expectDeployedSentinelsReady() kit.Check {
 					return "", r.Errorf("%s couldn't", "%s 还做不到", id)
 				}
 				r.Cite(ctx, "", "")
+			}
+			if err := findFailoverObstacle(ctx, r, deployedSentinels()); err != nil {
+				return "", err
 			}
 			return r.Say("all four reach a quorum and a majority", "四个哨兵都能达到 quorum 和多数"), nil
 		}).In(reconfigureTime)

@@ -1,7 +1,9 @@
 package documents_test
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -67,6 +69,9 @@ func TestTasks(t *testing.T) {
 							} else if failed < 0 && !want {
 								t.Fatal("the checks hold after a pitfall")
 							}
+							if name == "solution" {
+								checkProofOfCure(t, form.Name, results)
+							}
 							l.leaveAndResume()
 							if l.CanResume() != want || !l.HasBegunTask() {
 								t.Errorf("can resume: %v, want that only after the task has passed", l.CanResume())
@@ -83,6 +88,43 @@ func TestTasks(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// proofsOfCures has, by fault, what the proof of "the cause is gone" must show.
+var proofsOfCures = map[string]string{
+	"wrong-port":             "master_port:",
+	"writable-replica":       "[config get replica-read-only]",
+	"needless-password":      "[config get masterauth]",
+	"detached-replica":       "role:slave",
+	"unassigned-slot":        "cluster_slots_assigned:16384",
+	"cluster-mode-off":       "[config get cluster-enabled]",
+	"other-nodes-file":       "[config get cluster-config-file]",
+	"no-majority-of-masters": "cluster_slots_pfail:0",
+	"slot-dropped":           "[cluster slots] 10924-16383",
+	"move-abandoned":         "no mark",
+	"nobody-stands":          "[config get cluster-replica-no-failover]",
+}
+
+func checkProofOfCure(t *testing.T, fault string, results []kit.Result) {
+	i := slices.IndexFunc(results, func(r kit.Result) bool { return strings.HasPrefix(r.Check, "the cause is gone") })
+	if i < 0 {
+		return
+	}
+	proofs := results[i].Trace.Citations
+	if len(proofs) == 0 {
+		for _, call := range results[i].Trace.Calls {
+			proofs = append(proofs, kit.Citation{Call: call})
+		}
+	}
+	want := proofsOfCures[fault]
+	if want == "" || len(proofs) == 0 {
+		t.Fatalf("%d proofs, want some that show %q", len(proofs), want)
+	}
+	for _, p := range proofs {
+		if got := fmt.Sprintln(p.Cmd.Args(), p.Part, p.Meaning.En); !strings.Contains(got, want) {
+			t.Errorf("proof = %q, want %q in it", got, want)
+		}
 	}
 }
 

@@ -27,7 +27,7 @@ func goalName(ex kit.Exercise, step kit.Step) string { return path.Base(ex.ID) +
 func TestEveryStepWithCommandsHasAGoal(t *testing.T) {
 	goals := readGoals(t)
 	for _, ex := range routesAndTour() {
-		for _, step := range ex.Steps {
+		for _, step := range slices.Concat(ex.Steps, ex.Tasks) {
 			name := goalName(ex, step)
 			if hasGoal := goals[name] != ""; hasGoal != step.Solvable() {
 				t.Errorf("%s: has a goal = %t, has commands = %t", name, hasGoal, step.Solvable())
@@ -40,8 +40,8 @@ func TestEveryStepWithCommandsHasAGoal(t *testing.T) {
 	}
 }
 
-// A wrong learner takes one lab, and makes a mistake in each step: it leaves out a command, or sends it to another
-// node. If the step passes all the same, its goal must hold. Then the learner goes back, and solves the step.
+// A wrong learner takes one lab, and makes a mistake in each step and task: it leaves out a command, sends it to
+// another node, or bends it. If the step passes all the same, its goal must hold.
 func TestWrongLearnersEarnNoFalsePass(t *testing.T) {
 	testset.All.Only(t)
 	labs, goals := routesAndTour(), readGoals(t)
@@ -51,35 +51,69 @@ func TestWrongLearnersEarnNoFalsePass(t *testing.T) {
 			if ex.ID == documents.ResizeID { // it moves thousands of slots
 				testset.Release.Only(t)
 			}
-			inproc.Bubble(t, func(t *testing.T) {
-				starts := takeRightly(t, ex, goals)
-				made, passed, tried := 0, 0, map[string]bool{}
-				for seed := first; seed < learners; seed += len(labs) {
-					random := rand.New(rand.NewPCG(uint64(seed), 0))
-					for _, start := range starts {
-						m := start.drawMistake(random)
-						made++
-						if !tried[m.what] && start.passesDespite(t, m) { // the same mistake has the same result
-							passed++
-						}
-						tried[m.what] = true
-					}
+			var starts []stepStart
+			inproc.Bubble(t, func(t *testing.T) { starts = takeWithAllTasks(t, ex, goals) })
+			var drawn, bent []wrongAttempt
+			for seed := first; seed < learners; seed += len(labs) {
+				random := rand.New(rand.NewPCG(uint64(seed), 0))
+				for _, start := range starts {
+					drawn = append(drawn, wrongAttempt{start, start.drawMistake(random)})
 				}
-				t.Logf("%d mistakes, %d different ones, of which %d passed", made, len(tried), passed)
-			})
+			}
+			for _, start := range starts {
+				for _, m := range start.bentMistakes() {
+					bent = append(bent, wrongAttempt{start, m})
+				}
+			}
+			t.Run("drawn", func(t *testing.T) { tryEach(t, drawn) })
+			t.Run("bent", func(t *testing.T) { tryEach(t, testset.Sample(25, bent)) })
 		})
 	}
 }
 
+type wrongAttempt struct {
+	start stepStart
+	mistake
+}
+
+func tryEach(t *testing.T, attempts []wrongAttempt) {
+	passed, tried := 0, map[string]bool{}
+	for _, a := range attempts {
+		if tried[a.what] { // the same mistake has the same result
+			continue
+		}
+		tried[a.what] = true
+		inproc.Bubble(t, func(t *testing.T) {
+			if a.start.passesDespite(t, a.mistake) {
+				passed++
+			}
+		})
+	}
+	t.Logf("%d mistakes, %d different ones, of which %d passed", len(attempts), len(tried), passed)
+}
+
+// takeWithAllTasks is like takeRightly, and then takes each form of the lesson's task.
+func takeWithAllTasks(t *testing.T, ex kit.Exercise, goals map[string]string) []stepStart {
+	starts := takeRightly(t, ex.WithTask(0), goals)
+	beforeTask := starts[len(starts)-1].lesson
+	for draw := 1; draw < len(ex.Tasks); draw++ {
+		starts = append(starts, takeRightly(t, beforeTask.WithTask(uint(draw)), goals)...)
+	}
+	return starts
+}
+
 // stepStart is where wrong learners begin a step.
 type stepStart struct {
-	lesson   kit.Exercise // from a checkpoint, if the lesson can have one
-	index    int
-	goal     string
-	commands []kit.Cmd // with the roles filled in
-	nodes    []string
-	took     time.Duration // from the last right command to the pass
+	lesson    kit.Exercise // from a checkpoint, if the lesson can have one
+	index     int
+	goal      string
+	commands  []kit.Cmd // with the roles filled in
+	nodes     []string
+	inCluster bool
+	took      time.Duration // from the last right command to the pass
 }
+
+func (s stepStart) name() string { return s.lesson.Steps[s.index].Name }
 
 var rolePlaceholder = regexp.MustCompile(`\{val:[a-z-]+\}`)
 
@@ -136,7 +170,7 @@ func (s *stepStart) takeCommands(l *learner) {
 		s.commands = append(s.commands, kit.At(fill(c.Node), fill(c.Line)))
 	}
 	for _, n := range l.Lab().Nodes() {
-		s.nodes = append(s.nodes, n.ID())
+		s.nodes, s.inCluster = append(s.nodes, n.ID()), n.Spec().Cluster
 	}
 }
 
@@ -147,7 +181,7 @@ type mistake struct {
 
 func (s stepStart) drawMistake(random *rand.Rand) mistake {
 	i := random.IntN(len(s.commands))
-	name := s.lesson.Steps[s.index].Name + ": "
+	name := s.name() + ": "
 	right, commands := s.commands[i], slices.Clone(s.commands)
 	wrong := misdirected(right, s.nodes)
 	if len(wrong) == 0 || random.IntN(3) == 0 {
