@@ -121,7 +121,11 @@ func provingCure(checks []kit.Check, cure kit.Check) []kit.Check {
 func showingSetting(name string) func(node string) kit.Check {
 	return func(node string) kit.Check {
 		return kit.Check{Probe: func(ctx context.Context, r *kit.Run) (string, error) {
-			return expect.ConfigValue(ctx, r, node, name)
+			value, err := expect.ConfigValue(ctx, r, node, name)
+			if err == nil && value == "" {
+				r.Cite(ctx, "", r.Say("empty", "为空"))
+			}
+			return value, err
 		}}
 	}
 }

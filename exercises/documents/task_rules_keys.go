@@ -204,10 +204,26 @@ func ruleKeepValues(master string) kit.Check {
 					key, master, kept.Values[key]), true
 			}
 		}
-		return proof, false
+		return findExpiring(ctx, n, kept)
 	}
 	name := kit.Textf("%s keeps its keys and their values", "%s 原有的键和值一直没有变", master)
 	return rule(name.En, name.Zh, begin, find)
+}
+
+// findExpiring looks for a kept key that has got a time to live, and so is going to be lost.
+func findExpiring(ctx context.Context, n *lab.Node, kept keptData) (proof kit.Text, isFound bool) {
+	lasting, err := lastingKeys(ctx, n)
+	if err != nil {
+		return proof, false
+	}
+	slices.Sort(lasting)
+	for _, key := range slices.Sorted(maps.Keys(kept.Values)) {
+		_, isLasting := slices.BinarySearch(lasting, key)
+		if !isLasting && n.Client().TTL(ctx, key).Val() > 0 {
+			return kit.Textf("%q on %s has been set to expire", "%[2]s 上的 %[1]q 被设置了过期时间", key, n.ID()), true
+		}
+	}
+	return proof, false
 }
 
 // countFlushes returns 0 if the node doesn't answer.

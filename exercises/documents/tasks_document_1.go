@@ -49,7 +49,7 @@ func survivingKeyTask() kit.Step {
 // expectNoStringWritten expects that a node has set no string since its start. Redis doesn't count writes by key.
 func expectNoStringWritten(node string) kit.Check {
 	const writes = "set setnx setex psetex mset msetnx getset append setrange rename renamenx copy restore move " +
-		"config|resetstat" // it would hide the others
+		"msetex swapdb config|resetstat" // the last would hide the others
 	return expect.That(node+" has had no write", node+" 没有收到写入", func(ctx context.Context, r *kit.Run) (string, error) {
 		stats, err := expect.Section(ctx, r, node, "commandstats")
 		for command := range strings.FieldsSeq(writes) {
@@ -122,6 +122,7 @@ func staleReplicaFaults() []fault {
 			pitfalls: []kit.Pitfall{
 				flush, unsaved(readOnly, rewrite),
 				{Name: "only-the-setting", Commands: []kit.Cmd{readOnly, save}},
+				{Name: "with-a-ttl", Commands: []kit.Cmd{readOnly, save, cli(node1, "set "+stockKey+" 10 ex 1000")}},
 				{Name: "only-the-value", Commands: []kit.Cmd{rewrite}},
 				{Name: "spoil-the-master", Commands: []kit.Cmd{readOnly, save, cli(node1, "set "+stockKey+" 9")}},
 			},
@@ -132,7 +133,7 @@ func staleReplicaFaults() []fault {
 				kit.At(node3, "client kill type master"), sell),
 			symptom:  expect.LinkDown(node3),
 			clue:     clue{node: node3, pattern: `Unable to AUTH`},
-			cure:     expect.Config(node3, "masterauth", ""),
+			cure:     showingSetting("masterauth")(node3),
 			repair:   []kit.Cmd{forget, save},
 			others:   inFile(kit.AtLab(`echo 'masterauth ""' >> node-3/redis.conf`)),
 			pitfalls: []kit.Pitfall{byHand, unsaved(forget), {Name: "attach-again", Commands: []kit.Cmd{detach, follow, save}}},
