@@ -49,13 +49,25 @@ func ruleKeepKeys(name kit.Text, marked []string, keys func(*kit.Run) []string) 
 		}}.Start(r)
 		return nil
 	}
-	return rule(name.En, name.Zh, begin, func(ctx context.Context, r *kit.Run) (kit.Text, bool) {
+	c := rule(name.En, name.Zh, begin, func(ctx context.Context, r *kit.Run) (kit.Text, bool) {
 		proof := rewriteVal.Or(r, new(atomic.Pointer[kit.Text])).Load()
 		if proof != nil {
 			return *proof, true
 		}
 		return findLoss(ctx, r, keys(r), marked)
 	})
+	probe := c.Probe
+	c.Probe = func(ctx context.Context, r *kit.Run) (string, error) {
+		// MONITOR's line may come after the learner's reply. That delay is real, whatever the lab's clock does.
+		const monitorLag = 50 * time.Millisecond
+		select {
+		case <-time.After(monitorLag):
+			return probe(ctx, r)
+		case <-ctx.Done():
+			return "", ctx.Err()
+		}
+	}
+	return c
 }
 
 // keySetBy returns the key to which a command has certainly given a value and perhaps a time to live, or "".
