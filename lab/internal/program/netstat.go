@@ -3,6 +3,7 @@ package program
 import (
 	"context"
 	"fmt"
+	"io"
 	"os"
 	"regexp"
 	"strconv"
@@ -21,16 +22,20 @@ func (p *process) netstat(context.Context) (int, error) {
 		return 1, say.Errorf("netstat lists only the nodes' listening TCP ports here. Type: netstat -tlnp",
 			"这里的 netstat 只列出节点监听的 TCP 端口。请输入：netstat -tlnp")
 	}
-	table := tabwriter.NewWriter(p.stdout, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "Proto\tLocal Address\tState\tPID/Program name\tNode")
+	rows := "Proto\tLocal Address\tState\tPID/Program name\tNode\n"
 	for _, n := range p.shell.host.Nodes() {
 		if n.PID() == 0 {
 			continue
 		}
-		fmt.Fprintf(table, "tcp\t%s\tLISTEN\t%s\t%s\n", n.Addr(), processName(n), n.ID())
-		if bus := p.shell.host.BusAddr(n.ID()); bus != "" {
-			fmt.Fprintf(table, "tcp\t%s\tLISTEN\t%s\t%s (bus)\n", bus, processName(n), n.ID())
+		rows += fmt.Sprintf("tcp\t%s\tLISTEN\t%s\t%s\n", n.Addr(), processName(n), n.ID())
+		bus := p.shell.host.BusAddr(n.ID())
+		if bus != "" {
+			rows += fmt.Sprintf("tcp\t%s\tLISTEN\t%s\t%s (bus)\n", bus, processName(n), n.ID())
 		}
+	}
+	table := tabwriter.NewWriter(p.stdout, 0, 0, 2, ' ', 0)
+	if _, err := io.WriteString(table, rows); err != nil {
+		return 1, err
 	}
 	return 0, table.Flush()
 }
