@@ -102,9 +102,9 @@ func processCommands() []CommandSpec {
 	up, running, ended := []NodeState{StateUp}, []NodeState{StateUp, StatePaused}, []NodeState{StateKilled, StateStopped}
 	endEvents := []string{EventKilled, EventStopped, EventExited}
 	return []CommandSpec{
-		{Name: "kill", Args: "NODE", Help: text("end it at once, like kill -9", "立即结束，相当于 kill -9"), Undo: "restart NODE",
+		{Name: "kill", Args: "NODE", Help: text("end it at once, like kill -9", "立即终止，相当于 kill -9"), Undo: "restart NODE",
 			onNode: ignoringContext((*Node).Kill), Method: "Kill()", skipsDead: true, EndsNode: true, Events: endEvents,
-			Menu:   fault.Menu{Key: "k", Label: text("kill", "杀死"), Note: text("kill -9: no goodbye, nothing saved", "kill -9：不打招呼，不保存"), States: running},
+			Menu:   fault.Menu{Key: "k", Label: text("kill", "杀死"), Note: text("kill -9: no goodbye, nothing saved", "kill -9：直接终止，不落盘"), States: running},
 			Search: fault.Search{Weight: 8, HitsSentinels: true, Exclusive: true}},
 		{Name: "stop", Args: "NODE", Help: text("shut it down cleanly", "正常关闭"), Undo: "restart NODE",
 			onNode: (*Node).Stop, Method: "Stop(ctx)", skipsDead: true, EndsNode: true, Events: endEvents,
@@ -117,14 +117,14 @@ func processCommands() []CommandSpec {
 			onNode: ignoringContext((*Node).Pause), Method: "Pause()", Needs: CanPause, skipsDead: true, Events: []string{EventPaused},
 			Menu:   fault.Menu{Key: "p", Label: text("pause", "暂停"), Note: text("frozen, like SIGSTOP", "冻结，如同 SIGSTOP"), States: up},
 			Search: fault.Search{Weight: 4, HitsSentinels: true, Exclusive: true}},
-		{Name: "resume", Args: "NODE", Help: text("continue a frozen node", "恢复被冻结的节点"), harmless: true,
+		{Name: "resume", Args: "NODE", Help: text("continue a frozen node", "解除节点的暂停"), harmless: true,
 			onNode: ignoringContext((*Node).Resume), Method: "Resume()", Meets: MeetsFaults, skipsDead: true,
 			Events: []string{EventResumed},
-			Menu:   fault.Menu{Key: "u", Label: text("resume", "恢复"), Needs: CanPause, States: []NodeState{StatePaused}}},
+			Menu:   fault.Menu{Key: "u", Label: text("resume", "解除暂停"), Needs: CanPause, States: []NodeState{StatePaused}}},
 		{Name: "power-off", Args: "NODE [torn]", Undo: "power-on NODE",
 			Help:  text("cut the power; risks unsynced data", "断电，未落盘的数据可能丢失"),
 			parse: parsePowerOff, Method: "PowerOff()", Needs: CanPowerOff, needsOn: powerOffNeeds, skipsDead: true, EndsNode: true, Chancy: true,
-			Menu: fault.Menu{Key: "p", Label: text("power off", "断电"), Note: text("what wasn't synced is lost; nobody is told", "未落盘的数据丢失，也不通知任何一方"),
+			Menu: fault.Menu{Key: "p", Label: text("power off", "断电"), Note: text("what wasn't synced is lost; nobody is told", "未落盘的数据丢失，对端收不到通知"),
 				More: true, States: running, AllNodes: true, Question: text("What happens to the append-only file?", "AOF 文件会怎样？"), Choices: []fault.Choice{
 					{Words: "", Meaning: text("it loses its end", "丢失末尾")},
 					{Words: "torn", Meaning: text("its end turns into zeros", "末尾变成零字节")},
@@ -175,7 +175,7 @@ func linkCommands() []CommandSpec {
 		{Name: "cut-one-way", Args: "FROM TO [CLASS]", Help: oneWay, Undo: "heal NODE *", Needs: CanOneWay,
 			Menu: fault.Menu{Key: "o", Label: text("cut one way", "单向切断"), Note: text("only what one side sends", "只切断一方发出的数据")}},
 		{Name: "delay", Args: "NODE NODE DURATION [CLASS]", Help: text("add latency", "增加延迟"), Undo: "heal NODE *", Needs: CanDelay,
-			Menu: fault.Menu{Key: "d", Label: rule.Delay.Label(), Note: text("every byte arrives later", "每个字节都晚到"),
+			Menu: fault.Menu{Key: "d", Label: rule.Delay.Label(), Note: text("every byte arrives later", "所有数据都延迟到达"),
 				Question: text("How long is the delay?", "延迟多久？")},
 			Search: fault.Search{Weight: 2, HitsSentinels: true, Endings: []string{"* 20ms", "* 200ms", "* 1s", "* 3s"}}},
 		{Name: "delay-one-way", Args: "FROM TO DURATION [CLASS]", Help: oneWay, Undo: "heal NODE *", Needs: CanOneWay},
@@ -208,12 +208,12 @@ func linkCommands() []CommandSpec {
 			Search: fault.Search{Weight: 4, OneOff: true}},
 		{Name: "heal", Args: "[NODE NODE]", Help: text("repair all links, or one", "修复所有链路，或其中一条"), harmless: true,
 			parse: parseHeal, Meets: MeetsFaults, Events: []string{EventHealed},
-			Menu: fault.Menu{Key: "h", Label: text("heal all", "全部恢复"), Note: text("every link works again", "所有链路恢复正常"), Needs: CanFault}},
+			Menu: fault.Menu{Key: "h", Label: text("heal all", "恢复网络"), Note: text("every link works again", "所有链路恢复正常"), Needs: CanFault}},
 	}...)
 }
 
 func addressCommands() []CommandSpec {
-	slow, late := text("blocks whoever looks it up", "查询它的节点会被阻塞"), text("follows a change this late", "延迟这么久才跟随变化")
+	slow, late := text("blocks whoever looks it up", "解析该域名的节点会被阻塞"), text("follows a change this late", "延迟这么久才更新")
 	return []CommandSpec{
 		{Name: "new-ip", Args: "NODE", Help: text("restart it with a new IP", "用新 IP 重启"),
 			parse: parseNewIP, Method: "NewIP(ctx)", Needs: CanChangeIP,
@@ -239,9 +239,9 @@ func addressCommands() []CommandSpec {
 			Search: fault.Search{Weight: 4, HitsSentinels: true, Endings: []string{"stale", "missing", "slow 500ms", "slow 3s"}}},
 		{Name: "endpoint", Args: "[master|any-master] [SETTING=VALUE ...]", Help: text("show or change the load balancer", "查看或修改负载均衡入口"),
 			parse: parseEndpoint,
-			Menu: fault.Menu{Key: "e", Label: text("endpoint", "入口"), Note: text("change how it follows the master", "改变它跟随主节点的方式"), More: true,
+			Menu: fault.Menu{Key: "e", Label: text("endpoint", "入口"), Note: text("change how it follows the master", "修改入口选择主节点的方式"), More: true,
 				Question: text("endpoint", "入口"), Choices: []fault.Choice{
-					{Words: "master", Meaning: text("follows the true master", "跟随真正的主节点")},
+					{Words: "master", Meaning: text("follows the true master", "指向真正的主节点")},
 					{Words: "any-master", Meaning: text("uses every node that says it is a master", "使用所有自称主节点的节点")},
 					{Words: "delay=2s", Meaning: late},
 					{Words: "delay=30s", Meaning: late},
@@ -268,7 +268,7 @@ func loadCommands() []CommandSpec {
 		{Name: "dataset", Args: "NODE SIZE", Help: text("simulate that much data", "模拟指定的数据量"), parse: parseDataSet, Needs: CanDataSet,
 			Menu: fault.Menu{Key: "s", Label: text("data set", "数据集"), Note: text("large data: syncs and restarts take long", "数据量大：同步和重启都很慢"),
 				More: true, States: []NodeState{StateUp}, OneNode: true, SkipsSentinels: true,
-				Question: text("How much data does it stand for?", "它代表多少数据？"),
+				Question: text("How much data does it stand for?", "要模拟多大的数据量？"),
 				Choices:  []fault.Choice{{Words: "1gb"}, {Words: "5gb"}, {Words: "20gb"}, {Words: "100gb"}, {Words: "0"}}}},
 	}
 }

@@ -13,7 +13,7 @@ var (
 	ConsoleRedirectsNotFollowed = text("The prompt doesn't follow redirections. To follow them, type redis-cli -c.",
 		"重定向会原样显示；执行 redis-cli -c 之后会自动跟随。")
 	ConsolePasteTooLong = text("Nothing was entered: a command can have at most 65536 characters and 1000 lines.",
-		"没有输入：一条命令最多 65536 个字符、1000 行。")
+		"未能输入：一条命令最多 65536 个字符、1000 行。")
 	ConsoleLabCommandHint   = text("A command for the lab, not for a node. Type: ", "这是给实验环境的命令，不是给节点的。请输入：")
 	ConsoleFollowed         = text("(-c follows %s to %s)", "（-c 按 %s 转向 %s）")
 	ConsoleFollowsRedirects = text("The prompt follows MOVED and ASK now. To stop that, type exit.",

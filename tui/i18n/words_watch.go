@@ -32,7 +32,7 @@ var (
 	WatchCluster     = text("Cluster", "集群")
 	WatchNodesUpFmt  = text("%d/%d up", "%d/%d 正常")
 
-	WatchNoProblem  = text("No known problem in the nodes that answer.", "有应答的节点没有已知问题。")
+	WatchNoProblem  = text("No known problem in the nodes that answer.", "有响应的节点没有已知问题。")
 	WatchAllStopped = text("These nodes have stopped. Press d to dismiss them.", "这些节点已停止。按 d 可以移除它们。")
 	WatchChecking   = text("Checking…", "正在检查…")
 	WatchMoreFmt    = text("(f: %d more)", "（f：还有 %d 条）")
@@ -45,7 +45,7 @@ var (
 		"还没有看到选举。选举的各个阶段来自哨兵的事件，或本机集群节点的日志文件。")
 
 	WatchSettings   = text("Settings", "设置")
-	WatchNoInfo     = text("Unknown: the node gives no replies.", "未知：该节点没有应答。")
+	WatchNoInfo     = text("Unknown: the node gives no replies.", "未知：该节点没有响应。")
 	WatchNoSettings = text("Unknown: the node hasn't answered CONFIG GET.", "未知：该节点没有回复 CONFIG GET。")
 	WatchNoLog      = text("Unknown: only your own nodes' log files can be read. If this node is yours, give it a logfile.",
 		"未知：只能读取你自己节点的日志文件。如果这是你的节点，请给它设置 logfile。")
