@@ -10,6 +10,9 @@ var (
 		"✓ 这个实验已完成。按 enter 开始它的任务，按 /k 跳过，按 /P 在试验场中使用你的节点。")
 	TaskRestored = text("Your nodes are back as they were before the task, which begins again.",
 		"你的节点已回到任务开始之前的样子，任务从头开始。")
+	GoalChangedFmt = text("The goal has changed with the nodes' roles. It now names %s.",
+		"节点的角色变了，目标也随之改变：%s。")
+	InPlaceOfFmt  = text("%s in place of %s", "原来的 %[2]s 换成了 %[1]s")
 	TaskStillOpen = text("You left this section's task open. Enter takes you back to it.",
 		"这一节的任务还没有做完。按 enter 回到任务。")
 	TaskSolvedAlone     = text("You solved this task alone.", "你独立完成了这个任务。")

@@ -1,6 +1,7 @@
 package topo
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -24,6 +25,10 @@ type Scene struct {
 	HasOwnHosts   bool // somebody has chosen the hosts; those that every cluster has are not worth showing
 	HasDeployment bool // the topology has zones, changing addresses or the like, whose notes need room
 
+	// ShownRows leaves the rest of the height to others, if it isn't 0. The nodes keep their layout, and the notes
+	// below them make do with fewer rows.
+	ShownRows int
+
 	Evidence    *Evidence // nil for a lab
 	FromOutside bool      // the view has only what the nodes reply, so a sentinel's epoch may be unknown
 
@@ -43,8 +48,38 @@ func (s Stage) Draw(scene Scene, t *widget.Theme, lang i18n.Lang, width, height 
 		return nil
 	}
 	d := s.drawer(scene, t, lang)
+	lines, split := d.drawNodes(layoutWithin(d.layouts(width), height), width, height)
+	lines = append(lines, d.footerWithFaults(width, max(0, cmp.Or(scene.ShownRows, height)-len(lines)), split)...)
+	for i := range lines {
+		lines[i] = widget.Truncate(lines[i], width)
+	}
+	return lines
+}
+
+// RowCount says how much of its height a picture uses.
+type RowCount struct {
+	Nodes    int
+	Notes    int // the rows below the nodes that aren't blank, without a note that soon passes by itself
+	Reserved int // the rows that the layout keeps free for notes
+}
+
+// CountRows counts the rows of the picture that Draw returns.
+func (s Stage) CountRows(scene Scene, t *widget.Theme, lang i18n.Lang, width, height int) RowCount {
+	if len(scene.View.Nodes) == 0 || height < 1 || width < 1 {
+		return RowCount{}
+	}
+	d := s.drawer(scene, t, lang)
 	f := layoutWithin(d.layouts(width), height)
-	lines, split := d.drawIslands(width, min(height, max(f.height, height-2, 5)))
+	nodes, split := d.drawNodes(f, width, height)
+	notes := slices.DeleteFunc(d.footerWithFaults(width, height-len(nodes), split), func(line string) bool {
+		return line == "" || strings.HasPrefix(line, settlingMark)
+	})
+	return RowCount{Nodes: len(nodes), Notes: len(notes), Reserved: f.footerHeight}
+}
+
+// drawNodes draws the nodes in a layout, or on islands if the network is split.
+func (d drawer) drawNodes(f layout, width, height int) (lines []string, split bool) {
+	lines, split = d.drawIslands(width, min(height, max(f.height, height-2, 5)))
 	if split && len(d.view.Clients) > 0 && len(d.Election.Beats) > 0 { // a warning, a caption and the client need room
 		if lower, ok := d.drawIslands(width, height-3); ok {
 			lines = lower
@@ -53,12 +88,7 @@ func (s Stage) Draw(scene Scene, t *widget.Theme, lang i18n.Lang, width, height 
 	if !split {
 		lines = f.draw()
 	}
-	lines = lines[:min(len(lines), height)]
-	lines = append(lines, d.footerWithFaults(width, height-len(lines), split)...)
-	for i := range lines {
-		lines[i] = widget.Truncate(lines[i], width)
-	}
-	return lines
+	return lines[:min(len(lines), height)], split
 }
 
 // HeightFor returns a height of at most limit that suits a planned topology for as long as it runs, with a line for faults.

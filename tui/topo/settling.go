@@ -13,6 +13,9 @@ import (
 // settlingTime covers a round of pings and a master's rejoin delay, with the default node timeout.
 const settlingTime = 13 * time.Second
 
+// settlingMark begins the note about it.
+const settlingMark = "… "
+
 // settling notes since when nodes have answered CLUSTERDOWN although every slot has a working master.
 type settling struct{ since time.Time }
 

@@ -148,7 +148,7 @@ func (d drawer) clusterStateLines() []string {
 	}
 	if down > 0 && !d.showsElection() {
 		if d.Evidence == nil && d.isSettling(d.view) {
-			return []string{"… " + fmt.Sprintf(i18n.TopoSettlingFmt.In(d.lang), down, running)}
+			return []string{settlingMark + fmt.Sprintf(i18n.TopoSettlingFmt.In(d.lang), down, running)}
 		}
 		return []string{d.theme.Bad.Render("⚠ " + fmt.Sprintf(i18n.TopoClusterDownFmt.In(d.lang), down, running))}
 	}

@@ -158,4 +158,5 @@ type Effect struct {
 	Nodes  []string
 	States []lab.NodeState // in which it may leave them
 	Holds  bool            // all of them are in such a state now
+	IsMoot bool            // it is meant for a node that is dead or gone
 }

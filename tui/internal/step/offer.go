@@ -139,7 +139,18 @@ func (m *Machine) optionalLines() (cmds []kit.Cmd) {
 	case m.IsPassed(), m.phase == playing, m.IsInProgress() && !hidesLooks:
 		cmds = m.Looks()
 	}
-	return slices.DeleteFunc(cmds, func(c kit.Cmd) bool { return slices.Contains(m.state().offer.tried, c) })
+	return slices.DeleteFunc(cmds, func(c kit.Cmd) bool {
+		return slices.Contains(m.state().offer.tried, c) || m.isPointless(c)
+	})
+}
+
+// isPointless reports whether a line would end a node that is dead or gone. In a playground, so is any line for a node
+// that doesn't answer; a lesson may want to show the error.
+func (m *Machine) isPointless(c kit.Cmd) bool {
+	if c.Node == kit.LabNode {
+		return m.world.Effect(c).IsMoot
+	}
+	return m.phase == playing && !m.world.Answers(c.Node)
 }
 
 // advance does what is due without a key.

@@ -50,7 +50,7 @@ func (r reply) isGoodStart() bool {
 }
 
 // folded returns the most relevant lines in their order, and a note that says how to see all.
-func (r reply) folded(s Style) (rows []string) {
+func (r reply) folded(s Style) []string {
 	var essential []int
 	if !r.isOpen {
 		essential = r.essentialLines()
@@ -60,6 +60,47 @@ func (r reply) folded(s Style) (rows []string) {
 	if isQuestion && slices.ContainsFunc(r.lines, planPattern.MatchString) {
 		shown = r.planLines(max(s.ReplyRows, len(r.essentialLines())+1))
 	}
+	return r.rowsOf(shown, essential, s)
+}
+
+// tightLines is like Lines, with short IDs. A program's long output isn't filled up with lines that say nothing on the
+// step's subject. In a shorter one, such as a list of nodes, each line may matter.
+func (r reply) tightLines(s Style) []string {
+	if row := r.inOneRow(s); row != "" {
+		return []string{row}
+	}
+	if _, fits := r.unfolded(s); fits || r.isOpen {
+		r.lines = slices.Clone(r.lines)
+		for i, line := range r.lines {
+			if !s.KeepsIDs && widget.Width(line) > s.Width {
+				r.lines[i] = assertions.ShortenIDs(line)
+			}
+		}
+		return r.Lines(s)
+	}
+	essential, scores := r.essentialLines(), r.scores(s.ReplyRows)
+	shown := r.relevantLines(s.ReplyRows, essential)
+	isLong := r.isOutput && len(r.lines) > 3*s.ReplyRows
+	var kept []int
+	for n, i := range shown {
+		isResult := n == len(shown)-1
+		if !isLong || isResult || scores[i] > 0 || slices.Contains(essential, i) {
+			kept = append(kept, i)
+		}
+	}
+	if len(kept) == 0 {
+		return r.Lines(s)
+	}
+	rows := r.rowsOf(kept, essential, s)
+	last := len(rows) - 2
+	if joined := rows[last] + " " + rows[last+1]; widget.Width(joined) <= s.Width {
+		return append(rows[:last], joined)
+	}
+	return rows
+}
+
+// rowsOf returns the lines with some indices, and the note.
+func (r reply) rowsOf(shown, essential []int, s Style) (rows []string) {
 	spare := max(0, s.ReplyRows-len(shown))
 	for n, i := range shown {
 		if r.isOpen && n == len(shown)-1 { // it may be a question

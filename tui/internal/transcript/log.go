@@ -40,16 +40,19 @@ const (
 
 // item is an entry with its latest layouts.
 type item struct {
-	entry       Entry
-	size        int
-	full, short layout // see Log.shortLayout
+	entry Entry
+	size  int
+	full  layout
+	short shortLayouts
 }
 
+// shortLayouts has a layout for each level of folding: see Log.shortLayout.
+type shortLayouts [foldsLaterProofs + 1]layout
+
 type layout struct {
-	style     Style
-	lines     []string
-	hasReply  bool // a command's lines include its reply
-	proofRows int  // of a check: how many of the last lines are only its proof
+	style    Style
+	lines    []string
+	hasReply bool // a command's lines include its reply
 }
 
 // Log is a transcript, and the reader's place in it.
@@ -92,7 +95,7 @@ func (l *Log) Set(id ID, e Entry) {
 		l.lastCheck = max(l.lastCheck, id)
 	case reply:
 		if command := l.item(id - 1); command != nil {
-			command.short = layout{}
+			command.short = shortLayouts{}
 		}
 	}
 	for len(l.items) > maxEntries || l.size > maxBytes && len(l.items) > 1 {

@@ -11,6 +11,9 @@ type reader struct {
 	unread    place // from here up to unreadEnd, lines must still be shown
 	unreadEnd ID
 
+	pinned    ID   // see PinCommands; 0 for none
+	hasReadOn bool // since then
+
 	presented, presentedEnd ID // the entries of the latest Present, read or not
 }
 
@@ -20,7 +23,7 @@ func (r *reader) moveTo(top place, hasScrolled bool) {
 
 // NewPage clears the window. The entries so far can still be reached by scrolling.
 func (l *Log) NewPage() {
-	l.reader.page, l.reader.context = l.Next(), 0
+	l.reader.page, l.reader.context, l.reader.pinned = l.Next(), 0, 0
 	l.Follow()
 }
 
@@ -87,6 +90,17 @@ func (w Window) HasUnread() bool {
 // HasUnread reports whether something that was presented has not been marked as read.
 func (l *Log) HasUnread() bool { return l.reader.unread.entry < l.reader.unreadEnd }
 
+// IsUnread reports whether the reader has yet to get past an entry that was presented.
+func (l *Log) IsUnread(id ID) bool { return l.HasUnread() && l.reader.unread.entry <= id }
+
+// UnreadRows returns how many rows the unread entries take without the blank ones, at most limit.
+func (l *Log) UnreadRows(s Style, limit int) int {
+	if !l.HasUnread() {
+		return 0
+	}
+	return min(limit, countNonBlank(l.rowsFrom(l.reader.unread, 2*limit, Frame{Style: s})))
+}
+
 // MarkRead records that the reader has had the window on the screen.
 func (w Window) MarkRead() {
 	r := &w.log.reader
@@ -99,6 +113,7 @@ func (w Window) MarkRead() {
 func (w Window) ReadOn() {
 	w.MarkRead()
 	r := &w.log.reader
+	r.hasReadOn = true
 	if w.log.HasUnread() {
 		r.moveTo(r.unread, false)
 	} else {

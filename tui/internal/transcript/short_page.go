@@ -1,64 +1,68 @@
 package transcript
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 
 	"redislab/tui/internal/assertions"
 	"redislab/tui/widget"
 )
+
+// maxBareChecks is how many checks may give up their proofs. More are worth a page turn.
+const maxBareChecks = 2
+
+// separator stands between two things that share a row.
+const separator = " · "
 
 // folding says how much a step that has passed gives up, so that its beginning stays on the screen. Each level includes
 // those before it.
 type folding int
 
 const (
-	foldsNothing folding = iota
-	foldsProofs          // a proof joins its check's line if it fits there whole
-	foldsReplies         // a short reply joins its command's line, and IDs and a log's times are left out
+	foldsNothing     folding = iota
+	foldsProofs              // a proof joins its check's line if it fits there whole
+	foldsReplies             // a short reply joins its command's line, and IDs and a log's times are left out
+	foldsTightly             // a long command takes one row, and a long output keeps only the lines that matter
+	foldsLaterProofs         // a check that has several proofs keeps the first
 )
 
-// foldingFor returns the lowest level at which the page fits into a frame, or else the highest. A page without checks
-// is never folded, so that nothing moves while the learner works.
-func (l *Log) foldingFor(f Frame) folding {
+// folded returns the frame with the lowest level at which the whole page fits. If none does, the page folds further
+// only to save a page turn, and the last checks then give up their proofs if they must. A page without checks is never
+// folded, so that nothing moves while the learner works.
+func (l *Log) folded(f Frame) Frame {
 	if !l.hasChecksOnPage() {
-		return foldsNothing
+		return f
 	}
-	f.folding = foldsNothing
 	for f.folding < foldsReplies && l.wholePage(f) == nil {
 		f.folding++
 	}
-	return f.folding
+	presentsChecks := l.lastCheck >= l.reader.presented && l.lastCheck < l.reader.presentedEnd
+	if f.folding < foldsReplies || !presentsChecks {
+		return f
+	}
+	tight := f
+	for !l.fitsPresented(tight) {
+		switch {
+		case tight.folding < foldsLaterProofs:
+			tight.folding++
+		case tight.bareFrom == 0:
+			tight.bareFrom = l.lastCheck
+		case l.isCheck(tight.bareFrom-1) && l.lastCheck-tight.bareFrom+1 < maxBareChecks:
+			tight.bareFrom--
+		default:
+			return f
+		}
+	}
+	return tight
 }
 
-// lastProofFor returns the last entry that keeps the rows of its proof, if leaving out the later proofs keeps the
-// page's start in view, or saves the reader a page turn. Otherwise it returns 0. A step's first check gives up its
-// proof only for the page's start.
-func (l *Log) lastProofFor(f Frame) ID {
-	r := l.reader
-	if f.folding < foldsReplies || l.lastCheck < r.presented || l.lastCheck >= r.presentedEnd {
-		return 0
-	}
-	from := r.presented
-	if _, isCommand := l.Entry(from).(Command); isCommand && !l.hasReplyInLine(from, f) {
-		from++ // the reader has just sent that line
-	}
-	firstCheck := l.lastCheck
-	for firstCheck > from && l.isCheck(firstCheck-1) {
-		firstCheck--
-	}
-	for f.proofsUpTo = l.lastCheck; f.proofsUpTo > 0 && f.proofsUpTo >= firstCheck-1; f.proofsUpTo-- {
-		if l.wholePage(f) != nil {
-			return f.proofsUpTo
-		}
-	}
-	for f.proofsUpTo = l.lastCheck; f.proofsUpTo >= firstCheck; f.proofsUpTo-- {
-		rows := l.rowsFrom(place{entry: from}, 2*f.Height+1, f)
-		rows = slices.DeleteFunc(rows, func(x row) bool { return x.entry >= r.presentedEnd })
-		if fitTightly(rows, f.Height) {
-			return f.proofsUpTo
-		}
-	}
-	return 0
+// fitsPresented reports whether what was presented last fits below the commands that are pinned above it.
+func (l *Log) fitsPresented(f Frame) bool {
+	from := place{entry: l.reader.presented}
+	rows := l.rowsFrom(from, 2*f.Height+1, f)
+	rows = slices.DeleteFunc(rows, func(x row) bool { return x.entry >= l.reader.presentedEnd })
+	return fitTightly(rows, f.Height-len(l.pinsAbove(from, f).lines))
 }
 
 func (l *Log) isCheck(id ID) bool {
@@ -68,10 +72,10 @@ func (l *Log) isCheck(id ID) bool {
 
 func (l *Log) hasChecksOnPage() bool { return l.lastCheck != 0 && l.lastCheck >= l.reader.page }
 
-// wholePage returns all rows of the page, or nil if they don't fit even without the blank ones.
+// wholePage returns all rows of the page, or nil if they don't fit with only the gap above the checks left blank.
 func (l *Log) wholePage(f Frame) []row {
 	rows := l.rowsFrom(place{entry: l.reader.page}, 2*f.Height+1, f)
-	if !fitTightly(rows, f.Height) {
+	if !l.fitWithGap(rows, f.Height) {
 		return nil
 	}
 	return rows
@@ -82,19 +86,19 @@ func (l *Log) foldedLines(id ID, f Frame) (lines []string, ok bool) {
 	if f.folding == foldsNothing || id < l.reader.page {
 		return nil, false
 	}
-	switch l.Entry(id).(type) {
+	switch e := l.Entry(id).(type) {
 	case Check:
-		short := l.shortLayout(id, f.Style)
-		if f.proofsUpTo != 0 && id > f.proofsUpTo {
-			return short.lines[:len(short.lines)-short.proofRows], true
+		lines = l.shortLayout(id, f).lines
+		if f.bareFrom != 0 && id >= f.bareFrom && len(e.sentence(f.Style)) < len(lines) {
+			return e.sentence(f.Style), true
 		}
-		return short.lines, true
+		return lines, true
 	case Command, reply:
 		if l.hasReplyInLine(id-1, f) {
 			return nil, true
 		}
 		if f.folding >= foldsReplies {
-			return l.shortLayout(id, f.Style).lines, true
+			return l.shortLayout(id, f).lines, true
 		}
 	}
 	return nil, false
@@ -103,47 +107,87 @@ func (l *Log) foldedLines(id ID, f Frame) (lines []string, ok bool) {
 // hasReplyInLine reports whether an entry is a command that the frame draws with its reply.
 func (l *Log) hasReplyInLine(id ID, f Frame) bool {
 	_, isCommand := l.Entry(id).(Command)
-	return isCommand && f.folding >= foldsReplies && id >= l.reader.page && l.shortLayout(id, f.Style).hasReply
+	return isCommand && f.folding >= foldsReplies && id >= l.reader.page && l.shortLayout(id, f).hasReply
 }
 
-// shortLayout returns a check, a command or a reply in as few rows as it can take.
-func (l *Log) shortLayout(id ID, s Style) layout {
-	it := l.item(id)
-	if it.short.style == s {
-		return it.short
+// shortLayout returns a check, a command or a reply at the frame's level of folding.
+func (l *Log) shortLayout(id ID, f Frame) layout {
+	it, s := l.item(id), f.Style
+	short := &it.short[f.folding]
+	if short.style == s {
+		return *short
 	}
-	it.short = layout{style: s}
+	*short = layout{style: s}
+	isTight := f.folding >= foldsTightly
 	switch e := it.entry.(type) {
 	case Check:
-		it.short.lines = e.withProofInLine(s)
-		it.short.proofRows = len(it.short.lines) - len(e.sentence(s))
+		short.lines = e.withProofInLine(s, f.folding >= foldsLaterProofs)
 	case Command:
 		e.Line = assertions.ShortenIDs(widget.Clip(e.Line, maxCommandBytes))
 		r, _ := l.Entry(id + 1).(reply)
-		it.short.lines, it.short.hasReply = e.withReplyInLine(r, s)
+		gist := r.gist(s)
+		if isTight {
+			e, gist = e.withinWidth(s.Width), cmp.Or(gist, r.inOneRow(s))
+		}
+		short.lines, short.hasReply = e.withReplyInLine(gist, s)
 	case reply:
-		it.short.lines = e.withoutLogTimes().Lines(s)
+		e = e.withoutLogTimes()
+		short.lines = e.Lines(s)
+		if isTight {
+			short.lines = e.tightLines(s)
+		}
 	}
-	return it.short
+	return *short
 }
 
 // withProofInLine returns the check's sentence, with its proof on the last line if that has room for all of it.
-func (c Check) withProofInLine(s Style) []string {
-	const separator = " · "
+// Of a proof that needs several lines, the first may stand there.
+func (c Check) withProofInLine(s Style, onlyFirstProof bool) []string {
 	lines := c.sentence(s)
 	last := &lines[len(lines)-1]
-	proof := c.Result.ShortProof(s.Theme, s.Lang, s.Width-widget.Width(*last+separator))
-	if proof == "" {
-		return c.Lines(s)
+	room := s.Width - widget.Width(*last+separator)
+	proof := []string{c.Result.ShortProof(s.Theme, s.Lang, room)}
+	if proof[0] == "" {
+		proof = c.Result.ProofLines(s.Theme, s.Lang, s.Width-2)
 	}
-	*last += s.Theme.Faint.Render(separator) + proof
-	return lines
+	if onlyFirstProof {
+		proof = firstProof(proof)
+	}
+	if len(proof) > 0 && widget.Width(proof[0]) <= room {
+		*last += s.Theme.Faint.Render(separator) + proof[0]
+		proof = proof[1:]
+	}
+	return append(lines, widget.Indent("  ", proof)...)
 }
 
-// withReplyInLine returns the command with its reply after it. If the reply needs its own rows, ok is false, and the
-// command stands alone.
-func (c Command) withReplyInLine(r reply, s Style) (lines []string, ok bool) {
-	lines, gist := c.Lines(s), r.gist(s)
+// firstProof returns the lines before the second arrow's proof. Each proof has one arrow between its call and its
+// reply, and a call that stands alone has its arrow at the start of the next line.
+func firstProof(lines []string) []string {
+	var arrows []int
+	for i, line := range lines {
+		if strings.Contains(line, "→") {
+			arrows = append(arrows, i)
+		}
+	}
+	switch {
+	case len(arrows) < 2:
+		return lines
+	case strings.HasPrefix(lines[arrows[1]], "→"):
+		return lines[:max(arrows[0]+1, arrows[1]-1)]
+	}
+	return lines[:arrows[1]]
+}
+
+// withinWidth returns the command cut to so many cells, with its prompt.
+func (c Command) withinWidth(width int) Command {
+	c.Line = widget.Truncate(strings.ReplaceAll(Printable(c.Line), "\n", " "), max(1, width-widget.Width(c.Prompt)))
+	return c
+}
+
+// withReplyInLine returns the command with the gist of its reply after it. If there is none, or it needs its own row,
+// ok is false, and the command stands alone.
+func (c Command) withReplyInLine(gist string, s Style) (lines []string, ok bool) {
+	lines = c.Lines(s)
 	last := len(lines) - 1
 	joined := lines[last] + s.Theme.Faint.Render(" → ") + gist
 	if gist == "" || widget.Width(joined) > s.Width {
@@ -165,6 +209,16 @@ func (r reply) gist(s Style) string {
 		return ""
 	}
 	return r.withoutLogTimes().lines[shown[0]]
+}
+
+// inOneRow returns all lines of a short reply side by side, or "" if they need more than a row.
+func (r reply) inOneRow(s Style) string {
+	rows, fits := r.unfolded(s)
+	row := strings.Join(rows, s.Theme.Faint.Render(separator))
+	if !fits || r.isOpen || widget.Width(row) > s.Width {
+		return ""
+	}
+	return row
 }
 
 // withoutLogTimes returns a server's log without the process, the time and whole IDs. A reply with an error stays as it

@@ -35,18 +35,59 @@ func TestAShortPageFoldsNoMoreThanItMust(t *testing.T) {
 func TestALaterProofIsLeftOutToSaveAPageTurn(t *testing.T) {
 	const first, second = "✓ the first check holds|  the lab's events → 2 votes", "✓ the second check holds"
 	const secondProof = "|  the lab's events → 3 votes"
-	for height, want := range map[int]string{4: first + "|" + second + secondProof, 3: first + "|" + second, 2: first} {
+	for height, want := range map[int]string{4: first + "|" + second + secondProof, 3: first + "|" + second} {
 		l := New()
 		l.Present(l.Add(checkOf("the first check holds", "2 votes"), checkOf("the second check holds", "3 votes")))
-		wantWindow(t, l.Window(frame(height)), want, height == 2)
+		wantWindow(t, l.Window(frame(height)), want, false)
 	}
 }
 
-func TestAProofIsLeftOutToKeepThePagesStart(t *testing.T) {
+func TestAProofMattersMoreThanThePagesStart(t *testing.T) {
 	l := logOf("a")
 	l.Present(l.Add(checkOf("the first check holds", "2 votes")))
 	wantWindow(t, l.Window(frame(3)), "a|✓ the first check holds|  the lab's events → 2 votes", false)
-	wantWindow(t, l.Window(frame(2)), "a|✓ the first check holds", false)
+	wantWindow(t, l.Window(frame(2)), "✓ the first check holds|  the lab's events → 2 votes", false)
+}
+
+func TestMoreThanTwoProofsAreWorthAPageTurn(t *testing.T) {
+	l, check := New(), checkOf("this long check holds", "2 votes")
+	l.Present(l.Add(check, check, check))
+	wantWindow(t, l.Window(frame(3)), "✓ this long check holds|  the lab's events → 2 votes", true)
+}
+
+func TestTheGapAboveTheChecksIsTheLastToGiveWay(t *testing.T) {
+	l := logOf("a b")
+	l.Add(Gap{}, checkOf("one", "1"))
+	l.Add(Gap{}, Message{Text: kit.T("c", "c")})
+	l.Present(1)
+	wantWindow(t, l.Window(frame(5)), "a|b||✓ one · the lab's events → 1|c", false)
+	wantWindow(t, l.Window(frame(4)), "a|b|✓ one · the lab's events → 1|c", false)
+}
+
+func TestATightPageFoldsOnlyALongOutput(t *testing.T) {
+	for lines, want := range map[int]string{
+		20: "> run|step|… 1 of 20 lines; ctrl+o shows all|✓ one · the lab's events → 1",
+		5:  "> run|step|step|step",
+	} {
+		l, f := New(), frame(4)
+		f.Width = 36
+		command := l.Add(Command{"> ", "run"})
+		l.Output(strings.Repeat("step\n", lines))
+		l.EndOutput()
+		l.Add(checkOf("one", "1"))
+		l.Present(command)
+		wantWindow(t, l.Window(f), want, lines == 5)
+	}
+}
+
+func TestFirstProof(t *testing.T) {
+	for proofs, want := range map[string]string{
+		"a → 1": "a → 1", "a → 1|b → 2": "a → 1", "a|→ 1|  more|b → 2": "a|→ 1|  more", "a → 1|b|→ 2": "a → 1",
+	} {
+		if got := strings.Join(firstProof(strings.Split(proofs, "|")), "|"); got != want {
+			t.Errorf("firstProof(%q) = %q, want %q", proofs, got, want)
+		}
+	}
 }
 
 func TestAShortPageLeavesOutIDsAndLogTimes(t *testing.T) {

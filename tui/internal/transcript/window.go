@@ -17,8 +17,8 @@ type Frame struct {
 	Ending []string
 
 	// Log.Window chooses these.
-	folding    folding
-	proofsUpTo ID // later checks give up a proof that needs rows of its own; 0 if none does
+	folding  folding
+	bareFrom ID // from here on, checks give up a proof that needs rows of its own; 0 if none does
 }
 
 // place is a line of an entry.
@@ -47,14 +47,30 @@ type Window struct {
 	log        *Log
 	frame      Frame
 	from, last place
+	pinned     []ID  // the commands that stand above from
 	next       place // the first line below, or theEnd
 }
 
 // Window returns what a frame shows: the end of the transcript, unless the reader is further up.
 func (l *Log) Window(f Frame) Window {
 	f.Height = max(1, f.Height)
-	f.folding = l.foldingFor(f)
-	f.proofsUpTo = l.lastProofFor(f)
+	f = l.folded(f)
+	w := l.windowWithoutPins(f)
+	if l.reader.hasScrolled || l.reader.hasReadOn {
+		return w
+	}
+	pins := l.pinsAbove(w.from, f)
+	for rows := 0; len(pins.lines) > rows; pins = l.pinsAbove(w.from, f) { // a pin may push the next command out
+		rows = len(pins.lines)
+		below := f
+		below.Height -= rows
+		w = l.windowWithoutPins(below)
+	}
+	w.pinned, w.Lines = pins.commands, append(pins.lines, w.Lines...)
+	return w
+}
+
+func (l *Log) windowWithoutPins(f Frame) Window {
 	rows, next := l.visibleRows(f)
 	end := place{entry: l.Next()}
 	w := Window{log: l, frame: f, from: end, last: end, next: next}
@@ -62,8 +78,9 @@ func (l *Log) Window(f Frame) Window {
 		w.from, w.last = rows[0].place, rows[len(rows)-1].place
 	}
 	surplus := len(rows) - f.Height
+	keepsGap := countNonBlank(rows) < f.Height
 	for _, r := range rows {
-		if surplus > 0 && r.isBlank() {
+		if surplus > 0 && r.isBlank() && !(keepsGap && l.isGapAboveChecks(r.entry)) {
 			surplus--
 			continue
 		}
@@ -84,7 +101,11 @@ func (l *Log) visibleRows(f Frame) (rows []row, next place) {
 	showsTop := r.top.entry >= r.page && (len(last) == 0 || !r.top.isBefore(last[0].place))
 	if showsTop && r.context != 0 && r.context <= r.top.entry && !r.hasScrolled {
 		rows = l.rowsFrom(place{entry: r.context}, 2*f.Height+1, f)
-		if len(rows) > f.Height && fitTightly(rows, f.Height) {
+		fit := l.fitWithGap // the gap matters more than a text that has been read
+		if _, isCommand := l.Entry(r.context).(Command); isCommand {
+			fit = fitTightly
+		}
+		if len(rows) > f.Height && fit(rows, f.Height) {
 			return rows, theEnd
 		}
 	}
@@ -98,11 +119,6 @@ func (l *Log) visibleRows(f Frame) (rows []row, next place) {
 	case r.hasSeenEnd:
 		return l.withoutCutCheck(last), theEnd
 	}
-	_, isCommand := l.Entry(rows[0].entry).(Command)
-	mayGo := isCommand && !r.hasScrolled && !l.hasReplyInLine(rows[0].entry, f)
-	if mayGo && fitTightly(rows[1:], f.Height) && len(rows) <= 2*f.Height {
-		return rows[1:], theEnd // the reader has just sent that line
-	}
 	n := f.Height
 	if l.staysWhole(rows[n].entry) && rows[n].entry != rows[0].entry {
 		n -= rows[n].line
@@ -112,8 +128,21 @@ func (l *Log) visibleRows(f Frame) (rows []row, next place) {
 
 // fitTightly reports whether rows fit into a height without the blank ones. At most half of them may be blank.
 func fitTightly(rows []row, height int) bool {
-	return len(rows) <= 2*height && len(slices.DeleteFunc(slices.Clone(rows), row.isBlank)) <= height
+	return len(rows) <= 2*height && countNonBlank(rows) <= height
 }
+
+// fitWithGap is like fitTightly, but keeps the gap above the checks.
+func (l *Log) fitWithGap(rows []row, height int) bool {
+	if slices.ContainsFunc(rows, func(r row) bool { return l.isGapAboveChecks(r.entry) }) {
+		height--
+	}
+	return fitTightly(rows, height)
+}
+
+func countNonBlank(rows []row) int { return len(slices.DeleteFunc(slices.Clone(rows), row.isBlank)) }
+
+// isGapAboveChecks reports whether an entry is the gap that is the last to give way.
+func (l *Log) isGapAboveChecks(id ID) bool { return l.Entry(id) == Gap{} && l.isCheck(id+1) }
 
 // staysWhole reports whether the window's edge should not run through an entry.
 func (l *Log) staysWhole(id ID) bool {
@@ -182,6 +211,11 @@ func (w Window) Top() ID { return w.from.entry }
 
 // IsBelow reports whether the first line of an entry has scrolled out at the top.
 func (w Window) IsBelow(id ID) bool { return place{entry: id}.isBefore(w.from) }
+
+// HasLeft reports whether a command has scrolled out at the top, and isn't pinned there.
+func (w Window) HasLeft(command ID) bool {
+	return w.IsBelow(command) && !slices.Contains(w.pinned, command)
+}
 
 // ShowsEnd reports whether nothing follows below the window.
 func (w Window) ShowsEnd() bool { return w.next == theEnd }

@@ -31,9 +31,13 @@ func TestAStepPassesByItself(t *testing.T) {
 }
 
 func TestOneEnterTooManyIsNoAnswer(t *testing.T) {
+	d := newDriver(t, kit.Watch, kit.En, 80, 24)
+	d.s.ProseByLang[kit.En] += longProse
+	d.start().wantText("[enter] read on")
+	d.press("enter", "enter", "enter").wantText("[1-3] answer")
+	d.wantCalls("start")
 	inproc.Bubble(t, func(t *testing.T) {
 		r := startOnSmallScreen(t, exercises.TourID)
-		r.wantText("[enter] read on")
 		r.press("enter", "enter", "enter").wantText("[1-3] answer")
 		r.press("1").wantText("@node-1 SET foo bar")
 	})

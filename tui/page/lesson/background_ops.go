@@ -115,6 +115,7 @@ func (m *Model) handleView(msg viewMsg) tea.Cmd {
 	first := len(m.seen.view.Nodes) == 0
 	wasPromptAlive := !m.seen.view.Node(m.console.Target().ID).Ended()
 	m.panel.keepEventsInPlace(m.seen.addView(msg.view, msg.events))
+	m.updateTitle()
 	m.step.feed(msg.trouble)
 	m.events.slots.SetView(m.seen.view, m.seen.picture)
 	show := m.stage.updateReplay(first)

@@ -9,6 +9,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/tui/internal/assertions"
 	"redislab/tui/internal/step"
+	"redislab/tui/internal/transcript"
 )
 
 // StageHeight returns how many lines below the header belong to the picture.
@@ -71,12 +72,40 @@ func (m *Model) IsShortOfRows() bool {
 // logTimePattern matches what a short page leaves out of a log's line.
 var logTimePattern = regexp.MustCompile(`^\d+:[A-Z] .*?\.\d{3} . |[0-9a-f]{40}.*`)
 
-// LastReply returns the first line of the reply that the step's outcome follows, or "".
+// LastReply returns the first line of the reply that the step's outcome follows, or "". Of a reshard's output,
+// which may be folded down to its result, it returns the last line.
 func (m *Model) LastReply() string {
 	command := m.step.text.current().reply
 	if command == 0 {
 		return ""
 	}
-	line := append(m.log.Entry(command+1).Lines(m.transcriptStyle()), "")[0]
+	lines := m.log.Entry(command + 1).Lines(m.transcriptStyle())
+	line := append(lines, "")[0]
+	if strings.HasPrefix(line, "Moving slot") {
+		line = lines[len(lines)-2]
+	}
 	return logTimePattern.ReplaceAllString(line, "")
 }
+
+// NextEntry returns the ID that the transcript's next entry will get.
+func (m *Model) NextEntry() transcript.ID { return m.log.Next() }
+
+// CommandsFrom returns the commands from an entry on, and those of them that have scrolled out at the top.
+func (m *Model) CommandsFrom(first transcript.ID) (all, gone []string) {
+	w := m.window()
+	for id := first; id < m.log.Next(); id++ {
+		if c, ok := m.log.Entry(id).(transcript.Command); ok {
+			all = append(all, c.Line)
+			if w.HasLeft(id) {
+				gone = append(gone, c.Line)
+			}
+		}
+	}
+	return all, gone
+}
+
+// HasView reports whether the picture shows the running lab, and no longer its plan.
+func (m *Model) HasView() bool { return len(m.seen.view.Nodes) > 0 }
+
+// HoldsLab reports whether an election runs in slow motion.
+func (m *Model) HoldsLab() bool { return m.stage.replay.holdsLab() }

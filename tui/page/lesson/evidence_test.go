@@ -165,12 +165,13 @@ func (r *lessonReader) wantFirstLine(screen []string) error {
 	return nil
 }
 
-// wantSamePlaces compares the row of the title, and the keys at the end of the footer, with the first screen.
+// wantSamePlaces looks for the title right below the picture, and compares the keys at the end of the footer with the
+// first screen. TestNoScreenShakes counts the changes of the picture's height.
 func (r *lessonReader) wantSamePlaces(screen []string) error {
 	var rows []int
 	for y, line := range screen {
 		if y > r.m.StageHeight() && strings.HasPrefix(line, " ── ") {
-			rows = append(rows, y)
+			rows = append(rows, y-r.m.StageHeight())
 		}
 	}
 	footer := []rune(screen[len(screen)-1])

@@ -35,7 +35,7 @@ func (m *Model) Frame() Frame {
 	m = &now
 	shown := m.events
 	shown.panel = &panelState{view: failoverLanes}
-	f := Frame{View: m.seen.view, Title: shown.title(), Program: m.program.View(w), Picture: m.stage.drawTopology(w, h)}
+	f := Frame{View: m.seen.view, Title: shown.title(), Program: m.program.View(w), Picture: m.stage.drawTopology(w, h, h)}
 	f.Status, _ = m.statusText()
 	b := m.events.failoverBody(w, h)
 	for i := range b.lineCount {

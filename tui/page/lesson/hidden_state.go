@@ -66,7 +66,7 @@ func (m *stageModel) addressBook(width int) (lines []string) {
 // shownHeight returns the stage's height. The address book leaves the rest to the replies.
 func (m *stageModel) shownHeight() int {
 	if !m.step.HidesState() {
-		return m.height
+		return m.height.shown
 	}
 	return len(m.addressBook(stageWidth(m.common.Width)))
 }

@@ -14,7 +14,9 @@ import (
 type labState struct {
 	topologySpec lab.Topology // the lesson's topology
 	view         lab.View
+	title        playgroundTitle
 	timeline     timeline
+	headlines    headlines
 	startTime    time.Time // the time of the first event on the lab's clock; the timeline counts from there
 	traffic      flow.TrafficHistory
 	picture      topo.Stage // remembers the shards' places and colours
@@ -40,7 +42,7 @@ func (s *labState) addView(v lab.View, events []lab.Event) (dropped int) {
 // at returns a copy of the state as it was in a frame of an election.
 func (s *labState) at(f replayFrame) *labState {
 	then := *s
-	then.view = f.view
+	then.view, then.headlines = f.view, s.headlines.upTo(f.lastEventSeq)
 	if i := slices.IndexFunc(s.timeline.events, func(e lab.Event) bool { return e.Seq > f.lastEventSeq }); i >= 0 {
 		then.timeline.events = s.timeline.events[:i]
 	}
@@ -55,6 +57,7 @@ func (s *labState) addEvents(events []lab.Event) int {
 		if !s.timeline.add(e) {
 			continue
 		}
+		s.headlines = s.headlines.with(e, s.view)
 		if s.picture.AddEvent(e); s.startTime.IsZero() {
 			s.startTime = e.At
 		}

@@ -7,8 +7,8 @@ type rect struct{ w, h int }
 
 func (r rect) inner() (w, h int) { return max(0, r.w-4), max(0, r.h-2) }
 
-// layout has the size of everything between the header and the footer. The stage is on top, and its size changes only
-// for a diagnosis. A panel stands beside the transcript, or else above it, or else in its place.
+// layout has the size of everything between the header and the footer. The stage is on top: see stageHeight.
+// A panel stands beside the transcript, or else above it, or else in its place.
 type layout struct {
 	stage    rect
 	talk     rect // the step's title, the transcript, the status and the prompt

@@ -59,6 +59,7 @@ type learner struct {
 	running sync.WaitGroup
 	clients map[string]*console.Client // the learner's own
 	openAt  func(kept.Start)           // for a page that keeps nodes
+	counter *roomCounter               // nil unless a test counts what has no room
 
 	stepScreens []string // what the transcript has shown in this step
 	turnedPages []string
@@ -128,12 +129,15 @@ func (l *learner) handle(msg tea.Msg) {
 		l.openAt(msg.Start)
 	default:
 		l.start(l.m.Update(msg))
+		l.counter.noteHeight()
 	}
 }
 
 func (l *learner) press(keys ...string) {
 	for _, key := range keys {
+		l.counter.noteScreen()
 		l.start(l.m.Update(keyMsg(key)))
+		l.counter.noteHeight()
 	}
 }
 
@@ -154,6 +158,7 @@ func (l *learner) finish() {
 			}
 		}
 		l.wantWholeOutcome(l.ex.Steps[index])
+		l.counter.endStep()
 		l.lastScreens[l.ex.Steps[index].Name] = l.m.View()
 		if index < len(l.ex.Steps)-1 {
 			l.press("enter")
@@ -280,14 +285,8 @@ func (l *learner) wantWholeOutcome(step kit.Step) {
 		if !strings.Contains(screens, compact("✓", result.Check)) {
 			l.failf("check %d, %q, wasn't on the screen in full", i+1, result.Check)
 		}
-		proofs := result.Proofs(l.lang)
-		isShown := func(p assertions.Proof) bool {
-			method, _, _ := strings.Cut(p.Call, "(")
-			follows := func(call string) bool { return strings.Contains(screens, compact(result.Check)+beginning(p.Node+call)) }
-			return follows(p.Call) || follows(method+"(…) →") // a narrow line leaves the room to the reply
-		}
-		if !slices.ContainsFunc(proofs, isShown) && !l.m.IsShortOfRows() {
-			l.failf("check %d has none of its proofs %v", i+1, proofs)
+		if !showsProof(screens, result, l.lang) && !l.m.IsShortOfRows() {
+			l.failf("check %d has none of its proofs %v", i+1, result.Proofs(l.lang))
 		}
 	}
 	if reply := l.m.LastReply(); !strings.Contains(screens, compact(reply)) {
@@ -296,4 +295,18 @@ func (l *learner) wantWholeOutcome(step kit.Step) {
 	if unsent := l.m.UnsentLines(); unsent > 0 && step.Solve == nil && !l.usedOwn {
 		l.failf("the step has passed without %d of its lines", unsent)
 	}
+}
+
+// showsProof reports whether one of a check's proofs follows its sentence, on its line or below. screens is compact.
+func showsProof(screens string, result assertions.Record, lang kit.Lang) bool {
+	screens, sentence := strings.ReplaceAll(screens, "·", ""), strings.ReplaceAll(compact(result.Check), "·", "")
+	for _, p := range result.Proofs(lang) {
+		method, _, _ := strings.Cut(p.Call, "(")
+		for _, call := range []string{p.Call, method + "(…) →"} { // a narrow line leaves the room to the reply
+			if strings.Contains(screens, sentence+beginning(p.Node+call)) {
+				return true
+			}
+		}
+	}
+	return false
 }

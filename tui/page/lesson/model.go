@@ -96,8 +96,8 @@ func (m *Model) Init() tea.Cmd { return m.run.start(m.own.starter(m.openSession)
 
 // SetSize applies a new size, which it reads from the Common.
 func (m *Model) SetSize() {
-	m.stage.fitHeight(m.stageHeightLimit())
-	m.events.slots.SetSize(m.layout().panel.inner())
+	m.stage.chooseLayout(m.stageHeightLimit())
+	m.fitStage()
 	if m.panel.pager != nil {
 		m.panel.pager.SetSize(m.common.Width, m.common.Height-headerHeight-footerHeight)
 	}
@@ -144,6 +144,9 @@ func (m *Model) CancelBackgroundWork() {
 // Update handles messages. It drops those of older sessions.
 func (m *Model) Update(msg tea.Msg) tea.Cmd {
 	defer m.closeStateViews()
+	if mayChangePicture(msg) {
+		defer m.fitStage()
+	}
 	switch msg := msg.(type) {
 	case tea.WindowSizeMsg:
 		m.SetSize()

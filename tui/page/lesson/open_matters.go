@@ -31,7 +31,9 @@ func (m *Model) openLines(s transcript.Style, h int) []string {
 		return m.step.taskLines(s) // the text stands still while the diagram moves
 	}
 	lines := m.step.openLines(s)
-	return append(m.whyLines(s, h-len(lines)-2), lines...)
+	room := h - len(lines)
+	whyRows := max(diagnosis.SummaryLines, room-m.log.UnreadRows(s, h)) // its details aren't worth a page turn
+	return append(m.whyLines(s, min(whyRows, room-2)), lines...)
 }
 
 // whyLines says in at most h lines what is wrong. Until a cause has settled, that is what a failover waits for.

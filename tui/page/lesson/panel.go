@@ -123,7 +123,11 @@ func (b panelBody) visibleLines(offset int) (lines []string, note string) {
 func (m *Model) panelContent() (title string, body panelBody) {
 	w, h := m.layout().panel.inner()
 	if m.panel.view == noPanel || m.panel.view == programFigures {
-		return i18n.ProgramPaneTitle.In(m.common.Lang), scrollableBody(m.program.View(w), h)
+		lines := m.program.View(w)
+		if m.step.Lesson().Free {
+			lines = append(lines, m.program.latestEvents(w, h-len(lines))...)
+		}
+		return i18n.ProgramPaneTitle.In(m.common.Lang), scrollableBody(lines, h)
 	}
 	if m.panel.view == causeList && !m.mayTellCauses() {
 		return m.events.title(), scrollableBody(widget.WrapLines(i18n.CausesWithheld.In(m.common.Lang), w), h)

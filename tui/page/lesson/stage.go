@@ -26,10 +26,12 @@ type stageModel struct {
 	replay    replayDirector
 	keyMarker keyMarker
 	redirects redirectFilter
-	height    int
+	height    stageHeight
 }
 
-func (m *stageModel) reset() { m.replay, m.keyMarker = replayDirector{}, keyMarker{} }
+func (m *stageModel) reset() {
+	m.replay, m.keyMarker, m.height = replayDirector{}, keyMarker{}, stageHeight{}
+}
 
 // Update handles the next picture of an election, and the keys of typed commands.
 func (m *stageModel) Update(msg tea.Msg) tea.Cmd {
@@ -81,14 +83,17 @@ func (m *stageModel) currentScene() topo.Scene {
 	return s
 }
 
-func (m *stageModel) drawTopology(w, h int) []string {
+// drawTopology draws the layout that suits a height h, in only so many rows.
+func (m *stageModel) drawTopology(w, h, rows int) []string {
 	if m.step.HidesState() {
 		return m.addressBook(w)
 	}
 	if len(m.seen.view.Nodes) == 0 && m.step.own.areKept() { // the lesson's plan would pass for the learner's nodes
 		return nil
 	}
-	return m.seen.picture.Draw(m.currentScene(), m.common.Theme, m.common.Lang, w, h)
+	scene := m.currentScene()
+	scene.ShownRows = rows
+	return m.seen.picture.Draw(scene, m.common.Theme, m.common.Lang, w, h)
 }
 
 // keyMarker is the keys of the latest command, and when it was typed.
@@ -134,14 +139,8 @@ func stageWidth(screen int) int { return min(screen-2, 150) }
 // View returns the stage in the middle of its room.
 func (m *stageModel) View(r rect) (lines []string) {
 	w := stageWidth(r.w)
-	for _, l := range widget.FitBlock(m.drawTopology(w, r.h), w, r.h) {
+	for _, l := range widget.FitBlock(m.drawTopology(w, m.height.layout, r.h), w, r.h) {
 		lines = append(lines, strings.Repeat(" ", (r.w-w)/2)+m.common.Theme.Target(l, stageTarget{}))
 	}
 	return lines
-}
-
-// fitHeight sets the stage's height for the whole lesson, at most limit.
-func (m *stageModel) fitHeight(limit int) {
-	c := m.common
-	m.height = topo.HeightFor(m.sceneOf(m.seen.topologySpec.View()), c.Theme, c.Lang, stageWidth(c.Width), limit)
 }

@@ -43,7 +43,8 @@ func (m *stepModel) load(ex kit.Exercise, index int, mode kit.Mode) {
 		cfg.Past = m.recorder.Attempts(ex.ID)
 	}
 	m.Machine = step.New(cfg, stepWorld{m.run, m.seen, m.console})
-	m.text = stepText{m.Machine, m.common, m.run, m.console.log, make([]stepEntries, len(m.Lesson().Steps))}
+	m.text = stepText{Machine: m.Machine, common: m.common, run: m.run, log: m.console.log}
+	m.text.entries = make([]stepEntries, len(m.Lesson().Steps))
 }
 
 // reset prepares the current step for a new lab.

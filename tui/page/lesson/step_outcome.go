@@ -51,7 +51,7 @@ func (m *stepText) outcomeStart() transcript.ID {
 		return min(entries.reply, entries.messages.ofTurn)
 	case entries.reply != 0 && waited < replyReadingTime:
 		return entries.reply
-	case m.log.HasUnread() && m.Elapsed() < replyReadingTime: // the goal was reached beforehand
+	case m.log.IsUnread(entries.prose) && m.Elapsed() < replyReadingTime: // the goal was reached beforehand
 		return entries.heading + 1
 	case entries.messages.ofTurn != 0:
 		return entries.messages.ofTurn

@@ -23,6 +23,8 @@ type stepText struct {
 	run     *labRun
 	log     *transcript.Log
 	entries []stepEntries // by step
+
+	lastGoal goalNodes // of the task; it outlasts a reset
 }
 
 // stepEntries says where the parts of a step are in the transcript. An ID is 0 until its part is there.
@@ -198,6 +200,7 @@ func (m *stepText) writeGoal() {
 	if m.log.HasUnread() {
 		from = m.current().heading + 1
 	}
+	m.writeGoalChanges()
 	m.say(transcript.Strong, i18n.YourGoal)
 	m.current().goal = m.log.Next()
 	for i := range m.Current().Checks {
@@ -250,6 +253,9 @@ func (m *stepText) writeHint(n int) {
 // beginTurn shows the end of the transcript, because the learner sends something.
 func (m *stepText) beginTurn() {
 	m.current().reply, m.current().messages.ofTurn = 0, 0
+	if !m.hasLoadProgram() { // its graph leaves room for the last command
+		m.log.PinCommands()
+	}
 	m.log.Follow()
 }
 

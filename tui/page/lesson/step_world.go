@@ -39,6 +39,7 @@ func (w stepWorld) Effect(c kit.Cmd) (e step.Effect) {
 	switch spec.Name {
 	case "kill", "stop":
 		e.States = []lab.NodeState{lab.StateKilled, lab.StateStopped}
+		e.IsMoot = slices.ContainsFunc(names, w.isDeadOrGone)
 	case "restart", "resume":
 		e.States = []lab.NodeState{lab.StateUp}
 	case "pause":
@@ -52,6 +53,20 @@ func (w stepWorld) Effect(c kit.Cmd) (e step.Effect) {
 	})
 	return e
 }
+
+// isDeadOrGone reports whether a node's name, or "master", stands for no running node.
+func (w stepWorld) isDeadOrGone(name string) bool {
+	if name == string(lab.Master) {
+		return len(w.seen.view.Nodes) > 0 && !slices.ContainsFunc(w.seen.view.Nodes, isRunningMaster)
+	}
+	l := w.run.lab()
+	if n := l.Node(name); n != nil {
+		return n.State() == lab.StateKilled || n.State() == lab.StateStopped
+	}
+	return slices.ContainsFunc(w.seen.topologySpec.Nodes, func(n lab.NodeSpec) bool { return n.ID == name })
+}
+
+func isRunningMaster(n lab.NodeView) bool { return n.Role == lab.Master && !n.Ended() }
 
 func (w stepWorld) EndsForGood(c kit.Cmd) bool {
 	l := w.run.lab()

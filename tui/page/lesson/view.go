@@ -1,6 +1,7 @@
 package lesson
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -60,7 +61,8 @@ func (m *Model) drawPanel(size rect) []string {
 func (m *Model) header() string {
 	c, lang := m.common, m.common.Lang
 	var facts []string
-	title, index, count := m.step.Lesson().Title.In(lang), m.step.Index(), len(m.step.Lesson().WithoutTask().Steps)
+	title := cmp.Or(m.seen.title.text, m.step.Lesson().Title).In(lang)
+	index, count := m.step.Index(), len(m.step.Lesson().WithoutTask().Steps)
 	if section, inSection, ok := m.run.visit.SectionOf(index); ok {
 		title, index, count = section.Heading(lang), inSection, len(section.Steps)
 	}
