@@ -13,4 +13,6 @@ var (
 	EventReplicatesFmt   = text("%s replicates %s", "%s 改为复制 %s")
 	EventSyncedFmt       = text("%s synced with its master", "%s 已与主节点同步")
 	EventWritesFail      = text("writes fail", "写入失败")
+	EventWritesWork      = text("writes resume", "写入恢复")
+	EventOfShardFmt      = text("%s's shard: %s", "%s 的分片：%s")
 )

@@ -55,7 +55,7 @@ func (all headlines) upTo(seq uint64) headlines {
 	return all
 }
 
-// labNews words what the lab has done, or its clients have seen. It returns no text for other events.
+// labNews words what the lab has done. It returns no text for other events.
 func labNews(e lab.Event) (kit.Text, transcript.Tone) {
 	switch e.Kind {
 	case lab.EventStarted:
@@ -64,7 +64,7 @@ func labNews(e lab.Event) (kit.Text, transcript.Tone) {
 		lab.EventPowerOff, lab.EventMoveStopped:
 		return inBoth(e.In), transcript.Bad
 	case lab.EventResumed, lab.EventRepaired, lab.EventHealed, lab.EventJoin, lab.EventLeave, lab.EventMoved,
-		lab.EventNewIP, lab.EventWriting:
+		lab.EventNewIP:
 		return inBoth(e.In), transcript.Plain
 	}
 	return kit.Text{}, transcript.Plain
@@ -77,7 +77,9 @@ func nodeNews(e lab.Event, v lab.View) (kit.Text, transcript.Tone) {
 	case e.Kind == lab.EventSentinel:
 		return sentinelNews(e, cmp.Or(v.NodeAt(fields["addr"]), fields["addr"]))
 	case e.Kind == lab.EventOutage:
-		return i18n.EventWritesFail, transcript.Bad
+		return ofShard(fields["shard"], i18n.EventWritesFail), transcript.Bad
+	case e.Kind == lab.EventWriting:
+		return ofShard(fields["shard"], i18n.EventWritesWork), transcript.Good
 	case e.Kind == event.ClusterFail:
 		return i18n.Format(i18n.EventAgreedDownFmt, fields["node"]), transcript.Warning
 	case e.Kind == event.ClusterElection:
@@ -90,6 +92,14 @@ func nodeNews(e lab.Event, v lab.View) (kit.Text, transcript.Tone) {
 		return i18n.Format(i18n.EventSyncedFmt, e.Node), transcript.Plain
 	}
 	return kit.Text{}, transcript.Plain
+}
+
+// ofShard says which shard of a cluster some news is about. Without a cluster, there is no shard.
+func ofShard(shard string, news kit.Text) kit.Text {
+	if shard == "" {
+		return news
+	}
+	return i18n.Format(i18n.EventOfShardFmt, shard, news)
 }
 
 // isPromotion reports whether a replica has become a master. A real server says so only in its log's own words.

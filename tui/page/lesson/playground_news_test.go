@@ -31,7 +31,7 @@ func TestALargePlaygroundFollowsItsNodes(t *testing.T) {
 		r.wantNoKillOffer()
 		r.look(12)
 		master := r.session.Lab().Master(t).ID()
-		r.wantText("Latest events", "node-1 killed", "node-1 declared down", master+" promoted")
+		r.wantText("Latest events", "node-1 killed", "node-1 declared down", master+" promoted", " writes resume")
 		if n := strings.Count(r.m.View(), "declared down"); n != 1 {
 			t.Errorf("the panel says %d times that node-1 is down, want once:\n%s", n, r.m.View())
 		}
@@ -53,7 +53,7 @@ func TestAClusterPlaygroundFollowsItsNodes(t *testing.T) {
 		r.enter("@lab stop node-1")
 		r.wantNoKillOffer()
 		r.look(12)
-		r.wantText("node-1 declared down", " promoted")
+		r.wantText("node-1 declared down", " promoted", "node-1's shard: writes resume")
 		r.enter("@lab remove-node node-1")
 		r.wantNoKillOffer()
 		r.wantText("A cluster of 5 nodes")
