@@ -104,7 +104,8 @@ func processCommands() []CommandSpec {
 	return []CommandSpec{
 		{Name: "kill", Args: "NODE", Help: text("end it at once, like kill -9", "立即终止，相当于 kill -9"), Undo: "restart NODE",
 			onNode: ignoringContext((*Node).Kill), Method: "Kill()", skipsDead: true, EndsNode: true, Events: endEvents,
-			Menu:   fault.Menu{Key: "k", Label: text("kill", "杀死"), Note: text("kill -9: no goodbye, nothing saved", "kill -9：直接终止，不落盘"), States: running},
+			Menu: fault.Menu{Key: "k", Label: text("kill", "杀死"), States: running,
+				Note: text("kill -9: no goodbye, nothing saved", "kill -9：直接终止，不落盘")},
 			Search: fault.Search{Weight: 8, HitsSentinels: true, Exclusive: true}},
 		{Name: "stop", Args: "NODE", Help: text("shut it down cleanly", "正常关闭"), Undo: "restart NODE",
 			onNode: (*Node).Stop, Method: "Stop(ctx)", skipsDead: true, EndsNode: true, Events: endEvents,
@@ -124,7 +125,8 @@ func processCommands() []CommandSpec {
 		{Name: "power-off", Args: "NODE [torn]", Undo: "power-on NODE",
 			Help:  text("cut the power; risks unsynced data", "断电，未落盘的数据可能丢失"),
 			parse: parsePowerOff, Method: "PowerOff()", Needs: CanPowerOff, needsOn: powerOffNeeds, skipsDead: true, EndsNode: true, Chancy: true,
-			Menu: fault.Menu{Key: "p", Label: text("power off", "断电"), Note: text("what wasn't synced is lost; nobody is told", "未落盘的数据丢失，对端收不到通知"),
+			Menu: fault.Menu{Key: "p", Label: text("power off", "断电"),
+				Note: text("what wasn't synced is lost; nobody is told", "未落盘的数据丢失，对端收不到通知"),
 				More: true, States: running, AllNodes: true, Question: text("What happens to the append-only file?", "AOF 文件会怎样？"), Choices: []fault.Choice{
 					{Words: "", Meaning: text("it loses its end", "丢失末尾")},
 					{Words: "torn", Meaning: text("its end turns into zeros", "末尾变成零字节")},
@@ -208,7 +210,8 @@ func linkCommands() []CommandSpec {
 			Search: fault.Search{Weight: 4, OneOff: true}},
 		{Name: "heal", Args: "[NODE NODE]", Help: text("repair all links, or one", "修复所有链路，或其中一条"), harmless: true,
 			parse: parseHeal, Meets: MeetsFaults, Events: []string{EventHealed},
-			Menu: fault.Menu{Key: "h", Label: text("heal all", "恢复网络"), Note: text("every link works again", "所有链路恢复正常"), Needs: CanFault}},
+			Menu: fault.Menu{Key: "h", Label: text("heal all", "恢复网络"), Needs: CanFault,
+				Note: text("every link works again", "所有链路恢复正常")}},
 	}...)
 }
 
@@ -239,7 +242,8 @@ func addressCommands() []CommandSpec {
 			Search: fault.Search{Weight: 4, HitsSentinels: true, Endings: []string{"stale", "missing", "slow 500ms", "slow 3s"}}},
 		{Name: "endpoint", Args: "[master|any-master] [SETTING=VALUE ...]", Help: text("show or change the load balancer", "查看或修改负载均衡入口"),
 			parse: parseEndpoint,
-			Menu: fault.Menu{Key: "e", Label: text("endpoint", "入口"), Note: text("change how it follows the master", "修改入口选择主节点的方式"), More: true,
+			Menu: fault.Menu{Key: "e", Label: text("endpoint", "入口"), More: true,
+				Note:     text("change how it follows the master", "修改入口选择主节点的方式"),
 				Question: text("endpoint", "入口"), Choices: []fault.Choice{
 					{Words: "master", Meaning: text("follows the true master", "指向真正的主节点")},
 					{Words: "any-master", Meaning: text("uses every node that says it is a master", "使用所有自称主节点的节点")},

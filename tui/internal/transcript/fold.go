@@ -66,7 +66,8 @@ func (r reply) folded(s Style) []string {
 // tightLines is like Lines, with short IDs. A program's long output isn't filled up with lines that say nothing on the
 // step's subject. In a shorter one, such as a list of nodes, each line may matter.
 func (r reply) tightLines(s Style) []string {
-	if row := r.inOneRow(s); row != "" {
+	row := r.inOneRow(s)
+	if row != "" {
 		return []string{row}
 	}
 	if _, fits := r.unfolded(s); fits || r.isOpen {
@@ -88,12 +89,13 @@ func (r reply) tightLines(s Style) []string {
 			kept = append(kept, i)
 		}
 	}
-	if len(kept) == 0 {
+	if len(kept) == 0 { // it has only blank lines
 		return r.Lines(s)
 	}
 	rows := r.rowsOf(kept, essential, s)
 	last := len(rows) - 2
-	if joined := rows[last] + " " + rows[last+1]; widget.Width(joined) <= s.Width {
+	joined := rows[last] + " " + rows[last+1]
+	if widget.Width(joined) <= s.Width {
 		return append(rows[:last], joined)
 	}
 	return rows

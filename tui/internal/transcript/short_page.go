@@ -31,6 +31,7 @@ const (
 // only to save a page turn, and the last checks then give up their proofs if they must. A page without checks is never
 // folded, so that nothing moves while the learner works.
 func (l *Log) folded(f Frame) Frame {
+	f.folding, f.bareFrom = foldsNothing, 0
 	if !l.hasChecksOnPage() {
 		return f
 	}

@@ -80,7 +80,8 @@ func (l *Log) windowWithoutPins(f Frame) Window {
 	surplus := len(rows) - f.Height
 	keepsGap := countNonBlank(rows) < f.Height
 	for _, r := range rows {
-		if surplus > 0 && r.isBlank() && !(keepsGap && l.isGapAboveChecks(r.entry)) {
+		mustStay := keepsGap && l.isGapAboveChecks(r.entry)
+		if surplus > 0 && r.isBlank() && !mustStay {
 			surplus--
 			continue
 		}

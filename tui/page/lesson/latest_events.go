@@ -49,7 +49,8 @@ func (all headlines) hasToldSince(since time.Time, text kit.Text) bool {
 
 // upTo returns the headlines of the events up to one.
 func (all headlines) upTo(seq uint64) headlines {
-	if i := slices.IndexFunc(all, func(h headline) bool { return h.seq > seq }); i >= 0 {
+	i := slices.IndexFunc(all, func(h headline) bool { return h.seq > seq })
+	if i >= 0 {
 		return all[:i]
 	}
 	return all
@@ -112,7 +113,8 @@ func isPromotion(e lab.Event) bool {
 
 // sentinelNews words a sentinel's event about a master.
 func sentinelNews(e lab.Event, master string) (kit.Text, transcript.Tone) {
-	switch name := e.Fields["name"]; {
+	name := e.Fields["name"]
+	switch {
 	case e.Fields["role"] != string(lab.Master):
 	case name == event.SDown:
 		return i18n.Format(i18n.EventSuspectsFmt, e.Node, master), transcript.Plain

@@ -53,7 +53,8 @@ func (c *roomCounter) noteHeight() {
 	if c == nil || !c.l.m.HasView() {
 		return
 	}
-	if step := c.l.m.Status().Step; step != c.step {
+	step := c.l.m.Status().Step
+	if step != c.step {
 		c.step, c.heights, c.screens, c.firstPage = step, nil, nil, ""
 	}
 	height := c.l.m.StageHeight()

@@ -41,6 +41,11 @@ func (h *stageHeight) fit(step int, rows topo.RowCount) {
 	}
 }
 
+// isFinal reports whether the picture has all rows for the rest of a step, so that nobody needs to count them.
+func (h *stageHeight) isFinal(step int) bool {
+	return h.isFitted && h.step == step && h.shown == h.full
+}
+
 // chooseLayout sets the height for which the lesson's picture is laid out, at most limit.
 func (m *stageModel) chooseLayout(limit int) {
 	c := m.common
@@ -56,9 +61,10 @@ func (m *stageModel) keepsFullHeight() bool {
 // fitStage gives the picture the rows that it needs now.
 func (m *Model) fitStage() {
 	height := &m.stage.height
-	if m.stage.keepsFullHeight() {
+	switch {
+	case m.stage.keepsFullHeight():
 		height.layout, height.shown = height.full, height.full
-	} else {
+	case !height.isFinal(m.step.Index()):
 		height.fit(m.step.Index(), m.atHeldFrame().neededRows())
 		height.isFitted = len(m.seen.view.Nodes) > 0 // until then, the picture is only the plan
 	}

@@ -59,8 +59,8 @@ func (w stepWorld) isDeadOrGone(name string) bool {
 	if name == string(lab.Master) {
 		return len(w.seen.view.Nodes) > 0 && !slices.ContainsFunc(w.seen.view.Nodes, isRunningMaster)
 	}
-	l := w.run.lab()
-	if n := l.Node(name); n != nil {
+	n := w.run.lab().Node(name)
+	if n != nil {
 		return n.State() == lab.StateKilled || n.State() == lab.StateStopped
 	}
 	return slices.ContainsFunc(w.seen.topologySpec.Nodes, func(n lab.NodeSpec) bool { return n.ID == name })
