@@ -27,15 +27,15 @@ const (
 	foldsLaterProofs         // a check that has several proofs keeps the first
 )
 
-// folded returns the frame with the lowest level at which the whole page fits. If none does, the page folds further
-// only to save a page turn, and the last checks then give up their proofs if they must. A page without checks is never
-// folded, so that nothing moves while the learner works.
+// folded returns the frame with the lowest level at which the whole page fits, with the gap above its checks. If none
+// does, the page folds further only to save a page turn, and the last checks then give up their proofs if they must.
+// A page without checks is never folded, so that nothing moves while the learner works.
 func (l *Log) folded(f Frame) Frame {
 	f.folding, f.bareFrom = foldsNothing, 0
 	if !l.hasChecksOnPage() {
 		return f
 	}
-	for f.folding < foldsReplies && l.wholePage(f) == nil {
+	for f.folding < foldsReplies && !l.fitWithGap(l.wholePage(f), f.Height) {
 		f.folding++
 	}
 	presentsChecks := l.lastCheck >= l.reader.presented && l.lastCheck < l.reader.presentedEnd
@@ -73,10 +73,10 @@ func (l *Log) isCheck(id ID) bool {
 
 func (l *Log) hasChecksOnPage() bool { return l.lastCheck != 0 && l.lastCheck >= l.reader.page }
 
-// wholePage returns all rows of the page, or nil if they don't fit with only the gap above the checks left blank.
+// wholePage returns all rows of the page, or nil if they don't fit even without the blank ones.
 func (l *Log) wholePage(f Frame) []row {
 	rows := l.rowsFrom(place{entry: l.reader.page}, 2*f.Height+1, f)
-	if !l.fitWithGap(rows, f.Height) {
+	if !fitTightly(rows, f.Height) {
 		return nil
 	}
 	return rows

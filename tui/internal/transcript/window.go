@@ -102,11 +102,7 @@ func (l *Log) visibleRows(f Frame) (rows []row, next place) {
 	showsTop := r.top.entry >= r.page && (len(last) == 0 || !r.top.isBefore(last[0].place))
 	if showsTop && r.context != 0 && r.context <= r.top.entry && !r.hasScrolled {
 		rows = l.rowsFrom(place{entry: r.context}, 2*f.Height+1, f)
-		fit := l.fitWithGap // the gap matters more than a text that has been read
-		if _, isCommand := l.Entry(r.context).(Command); isCommand {
-			fit = fitTightly
-		}
-		if len(rows) > f.Height && fit(rows, f.Height) {
+		if len(rows) > f.Height && fitTightly(rows, f.Height) {
 			return rows, theEnd
 		}
 	}
@@ -132,12 +128,12 @@ func fitTightly(rows []row, height int) bool {
 	return len(rows) <= 2*height && countNonBlank(rows) <= height
 }
 
-// fitWithGap is like fitTightly, but keeps the gap above the checks.
+// fitWithGap is like fitTightly, but keeps the gap above the checks. It reports false for no rows.
 func (l *Log) fitWithGap(rows []row, height int) bool {
 	if slices.ContainsFunc(rows, func(r row) bool { return l.isGapAboveChecks(r.entry) }) {
 		height--
 	}
-	return fitTightly(rows, height)
+	return len(rows) > 0 && fitTightly(rows, height)
 }
 
 func countNonBlank(rows []row) int { return len(slices.DeleteFunc(slices.Clone(rows), row.isBlank)) }
