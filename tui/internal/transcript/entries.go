@@ -1,6 +1,7 @@
 package transcript
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/charmbracelet/lipgloss"
@@ -80,6 +81,17 @@ func (m Message) Lines(s Style) []string {
 }
 
 func (m Message) size() int { return sizeOf(m.Text) }
+
+// Answer is the verdict on a prediction, and the reason for it.
+type Answer struct {
+	Verdict Message
+	Reason  Prose
+}
+
+// Lines implements Entry.
+func (a Answer) Lines(s Style) []string { return slices.Concat(a.Verdict.Lines(s), a.Reason.Lines(s)) }
+
+func (a Answer) size() int { return a.Verdict.size() + a.Reason.size() }
 
 // Say adds a message that exists in one language only, and may quote a learner's data.
 func (l *Log) Say(tone Tone, text string) {

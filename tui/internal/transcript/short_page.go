@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"redislab/node/resp"
 	"redislab/tui/internal/assertions"
 	"redislab/tui/widget"
 )
@@ -23,7 +24,7 @@ const (
 	foldsNothing     folding = iota
 	foldsProofs              // a proof joins its check's line if it fits there whole
 	foldsReplies             // a short reply joins its command's line, and IDs and a log's times are left out
-	foldsTightly             // a long command takes one row, and a long output keeps only the lines that matter
+	foldsTightly             // short things share a row, and long commands and outputs are cut
 	foldsLaterProofs         // a check that has several proofs keeps the first
 )
 
@@ -94,7 +95,7 @@ func (l *Log) foldedLines(id ID, f Frame) (lines []string, ok bool) {
 			return e.sentence(f.Style), true
 		}
 		return lines, true
-	case Command, reply:
+	case Command, reply, Answer:
 		if l.hasReplyInLine(id-1, f) {
 			return nil, true
 		}
@@ -111,7 +112,7 @@ func (l *Log) hasReplyInLine(id ID, f Frame) bool {
 	return isCommand && f.folding >= foldsReplies && id >= l.reader.page && l.shortLayout(id, f).hasReply
 }
 
-// shortLayout returns a check, a command or a reply at the frame's level of folding.
+// shortLayout returns a check, an answer, a command or a reply at the frame's level of folding.
 func (l *Log) shortLayout(id ID, f Frame) layout {
 	it, s := l.item(id), f.Style
 	short := &it.short[f.folding]
@@ -131,6 +132,11 @@ func (l *Log) shortLayout(id ID, f Frame) layout {
 			e, gist = e.withinWidth(s.Width), cmp.Or(gist, r.inOneRow(s))
 		}
 		short.lines, short.hasReply = e.withReplyInLine(gist, s)
+	case Answer:
+		short.lines = e.Lines(s)
+		if isTight {
+			short.lines = e.tightLines(s)
+		}
 	case reply:
 		e = e.withoutLogTimes()
 		short.lines = e.Lines(s)
@@ -177,6 +183,21 @@ func firstProof(lines []string) []string {
 		return lines[:max(arrows[0]+1, arrows[1]-1)]
 	}
 	return lines[:arrows[1]]
+}
+
+// tightLines lets a reason of one paragraph begin on the verdict's line, if that saves a row.
+func (a Answer) tightLines(s Style) []string {
+	const unwrapped = 1000 // cells
+	apart, verdict := a.Lines(s), a.Verdict.Lines(s)
+	reason := s.Markdown.Lines(resp.EscapeControls(a.Reason.Text.In(s.Lang)), unwrapped)
+	if len(verdict) != 1 || len(reason) != 1 {
+		return apart
+	}
+	joined := widget.WrapLines(verdict[0]+s.Theme.Faint.Render(separator)+reason[0], s.textWidth())
+	if len(joined) < len(apart) {
+		return joined
+	}
+	return apart
 }
 
 // withinWidth returns the command cut to so many cells, with its prompt.

@@ -7,6 +7,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/tui/golden"
 	"redislab/tui/internal/assertions"
+	"redislab/tui/widget"
 )
 
 func checkOf(sentence, seen string) Check {
@@ -77,6 +78,17 @@ func TestATightPageFoldsOnlyALongOutput(t *testing.T) {
 		l.Add(checkOf("one", "1"))
 		l.Present(command)
 		wantWindow(t, l.Window(f), want, lines == 5)
+	}
+}
+
+func TestAReasonJoinsItsVerdictBeforeAProofIsLeftOut(t *testing.T) {
+	const check = "|✓ the first check holds|  the lab's events → 2 votes"
+	answer := Answer{Message{Mark: "✓ ", Text: kit.T("Correct.", "")}, Prose{kit.T("Masters vote.", "")}}
+	for height, want := range map[int]string{4: "✓ Correct.|Masters vote.", 3: "✓ Correct. · Masters vote."} {
+		l, f := New(), frame(height)
+		f.Markdown = widget.NewMarkdown(f.Theme)
+		l.Present(l.Add(answer, checkOf("the first check holds", "2 votes")))
+		wantWindow(t, l.Window(f), want+check, false)
 	}
 }
 

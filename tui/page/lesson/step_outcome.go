@@ -21,7 +21,8 @@ func (m *stepText) writeOutcome() {
 	m.addGap()
 	from := m.outcomeStart()
 	if answer := m.Answer(); answer != nil {
-		m.log.Add(m.verdict(*answer), m.prose(step.Question.Explain), transcript.Gap{})
+		m.log.Add(transcript.Answer{Verdict: m.verdict(*answer), Reason: m.prose(step.Question.Explain)})
+		m.log.Add(transcript.Gap{})
 	}
 	if step.Ending.En != "" {
 		m.log.Add(m.prose(step.Ending), transcript.Gap{})
