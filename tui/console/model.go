@@ -19,6 +19,7 @@ import (
 type Target struct {
 	ID, Addr string
 	Role     string // its current role, "" if unknown; a line may name the target by its role too
+	HasEnded bool   // the node is killed or stopped
 	Line     func(ctx context.Context, line string) (string, error)
 	Names    []string // what a line for the lab may name beside nodes: zones and hosts
 

@@ -97,11 +97,22 @@ func (m *Model) targetNames(mark string) (out []string) {
 	return out
 }
 
+// nodesFor returns the nodes that a command for the lab may name. There is no point in ending a node twice.
+func (m *Model) nodesFor(command string) (ids []string) {
+	spec, _ := lab.LookupCommand(command)
+	for _, t := range m.targets {
+		if t.Line == nil && (!t.HasEnded || !spec.EndsNode) {
+			ids = append(ids, t.ID)
+		}
+	}
+	return ids
+}
+
 // labCompletions returns the words that can follow others in a line for the lab: first a command, then nodes, the other names, and the
 // literal words in the command's usage.
 func (m *Model) labCompletions(before, names []string) (words []string) {
 	if len(before) > 0 {
-		words = slices.Concat(m.targetNames(""), names, []string{"master"})
+		words = slices.Concat(m.nodesFor(before[0]), names, []string{"master"})
 	}
 	for _, usage := range lab.Usage() {
 		parts := strings.FieldsFunc(usage, func(r rune) bool { return strings.ContainsRune(" |[]", r) })

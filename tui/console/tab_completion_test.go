@@ -67,3 +67,17 @@ func TestLateCompletion(t *testing.T) {
 		t.Errorf("the line is %q, want %q", m.Line(), "GET city ")
 	}
 }
+
+func TestCompletionDoesNotKillADeadNode(t *testing.T) {
+	for line, want := range map[string]string{
+		"@lab kill no": "@lab kill node-2 ", "@lab stop no": "@lab stop node-2 ", "@lab restart no": "@lab restart node-",
+	} {
+		m := testModel(fakeNode{})
+		m.targets[0].HasEnded = true
+		m, _ = pressKeys(t, m, textKey(line))
+		m.Complete()
+		if m.Line() != want {
+			t.Errorf("%q becomes %q, want %q", line, m.Line(), want)
+		}
+	}
+}

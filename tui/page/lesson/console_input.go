@@ -67,7 +67,7 @@ func (m *Model) adviseOnReply(msg console.DoneMsg) {
 func (m *consoleModel) setNodes(nodes []lab.NodeView, places []string) {
 	targets := make([]console.Target, 0, len(nodes)+1)
 	for _, n := range nodes {
-		t := console.Target{ID: n.ID, Addr: n.Addr}
+		t := console.Target{ID: n.ID, Addr: n.Addr, HasEnded: n.Ended()}
 		if n.State == lab.StateUp && !n.Silent { // a node that is down is shown with its last role
 			t.Role = string(n.Role)
 		}
