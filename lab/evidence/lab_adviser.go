@@ -1,20 +1,30 @@
 package evidence
 
 import (
+	"cmp"
 	"io/fs"
 	"slices"
 	"strings"
 
 	"redislab/lab/evidence/internal/address"
 	"redislab/lab/evidence/internal/report"
+	"redislab/lab/evidence/internal/rules"
+	"redislab/lab/evidence/internal/sentence"
 	"redislab/lab/internal/kinds"
 	"redislab/lab/internal/runbook"
+	"redislab/lab/say"
 	"redislab/lab/view"
 )
 
 // LabAdviser gives the next step for findings about a running lab. It chooses from the same procedures as a report,
 // but it also knows the faults in force, and what each node had when it last answered. The zero value is ready to use.
-type LabAdviser struct{ lab runbook.Lab }
+type LabAdviser struct {
+	lab    runbook.Lab
+	advice map[subject]Text // of the newest finding on each
+}
+
+// subject is a kind of finding, and the ID of its main node.
+type subject struct{ kind, node string }
 
 // LabNode is what a lab knows of a node beyond its view.
 type LabNode struct {
@@ -84,6 +94,21 @@ func (a *LabAdviser) SeeNode(n view.NodeView, known LabNode, r *Report) {
 		h.Replied = report.ForRunbook(r.state.ByKey[n.Addr])
 	}
 	a.lab.SeeHost(n.ID, h)
+	if r != nil {
+		a.keepAdvice(n, slices.Concat(r.Findings, r.Unknowns))
+	}
+}
+
+// keepAdvice remembers the advice of the findings about a node, since a loss stays on the screen after its finding.
+func (a *LabAdviser) keepAdvice(n view.NodeView, worstFirst []Finding) {
+	if a.advice == nil {
+		a.advice = map[subject]Text{}
+	}
+	for _, f := range slices.Backward(worstFirst) {
+		if main := cmp.Or(f.Nodes...); main == n.ID || main == n.Addr {
+			a.advice[subject{f.Kind, n.ID}] = f.Fix
+		}
+	}
 }
 
 // Advise returns a repair that is shown to lose no data, or else one with its cost, or else a command to look with.
@@ -91,6 +116,10 @@ func (a *LabAdviser) SeeNode(n view.NodeView, known LabNode, r *Report) {
 func (a *LabAdviser) Advise(kind string, ids []string) Remedy {
 	advised := a.lab.Advise(kinds.Kind(kind), ids)
 	r := Remedy{Hint: Text(advised.Hint), Cost: Text(advised.Cost.Text), LostWrites: advised.Cost.Writes}
+	if advised.NeedsAdvice {
+		advice := cmp.Or(say.Text(a.advice[subject{kind, cmp.Or(ids...)}]), rules.AdviceOn(kinds.Kind(kind)))
+		r.Hint = Text(sentence.Join(advice, advised.Hint))
+	}
 	for _, action := range advised.Actions {
 		r.Actions = append(r.Actions, Action{Verb(action.Verb), action.Node.Name, action.Words})
 	}

@@ -27,6 +27,7 @@ type Observation struct {
 	CameBackEmpty bool   // its last process had keys, and the present one has had none
 	WasWiped      bool   // it restarted as a master without its keys, whatever it holds or is now
 	LacksWrites   bool   // it is a master, and a client has just missed writes that had been acknowledged
+	WasCutOff     bool   // by a network partition, when it was last considered down as a master
 	FormerMaster  string // of the process before the present one
 	FormerDir     string // of its last process that was a member of a cluster
 
@@ -47,6 +48,7 @@ func (o Observation) parsed() state.Observation {
 		Name: reading.StripControls(o.Name), Aliases: o.Aliases, Container: reading.StripControls(o.Container),
 		CameBackEmpty: o.CameBackEmpty, FormerMaster: o.FormerMaster, FormerDir: reading.StripControls(o.FormerDir),
 		LastReply: o.LastReply.UTC(), WasWiped: o.WasWiped, FormerAddrs: o.FormerAddrs, LacksWrites: o.LacksWrites,
+		WasCutOff: o.WasCutOff,
 	}
 	for _, r := range o.CheckedRestarts {
 		parsed.CheckedRestarts = append(parsed.CheckedRestarts, state.CheckedRestart(r))

@@ -40,6 +40,7 @@ type sighting struct {
 
 	// dataOffset is its offset when its data last changed. Pings and the sentinels' hellos advance only Offset.
 	dataOffset int64
+	wroteAt    time.Time // when it last took a write as a master
 
 	hasEnded bool // that process, so the node has only its files
 	ending   holdings.Ending
@@ -69,7 +70,7 @@ func (l *Lab) See(v view.View) {
 		}
 		s := l.seen[n.ID]
 		was := s.NodeView
-		s.update(n)
+		s.update(n, v.At)
 		if was.Role == view.Master && was.RunID != "" && (s.RunID != was.RunID || s.Role != was.Role) {
 			l.split.disturbedAt = v.At
 		}
@@ -87,7 +88,7 @@ func (l *Lab) See(v view.View) {
 	}
 }
 
-func (s *sighting) update(n view.NodeView) {
+func (s *sighting) update(n view.NodeView, now time.Time) {
 	if !n.Answers() || n.RunID == "" && n.Sentinel == nil || n.LoadedPercent > 0 {
 		if !s.hasEnded && (n.Ended() || n.PID != s.PID) {
 			s.hasEnded, s.ending = true, s.endingOf(n)
@@ -96,6 +97,9 @@ func (s *sighting) update(n view.NodeView) {
 	}
 	if n.RunID != s.RunID || n.Keys != s.Keys || n.Changes != s.Changes || n.Offset < s.dataOffset {
 		s.dataOffset = n.Offset
+	}
+	if n.Role == view.Master && n.RunID == s.RunID && (n.Keys > s.Keys || n.Changes > s.Changes) {
+		s.wroteAt = now
 	}
 	s.NodeView, s.hasEnded, s.files = n, false, holdings.CachedReader{}
 }
@@ -133,6 +137,8 @@ type Remedy struct {
 	Actions []Action // at least one
 	Hint    say.Text // what to look for, if the actions only look. They are a repair otherwise
 	Cost    Cost
+
+	NeedsAdvice bool // the actions only look, and the advice of the problem's rule belongs before Hint
 }
 
 // Advise returns a repair that is shown to lose no data, or else the most direct one, or else a command to look with.

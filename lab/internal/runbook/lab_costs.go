@@ -1,6 +1,7 @@
 package runbook
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -55,12 +56,29 @@ func (s *scene) forecastOf(actions []Action) *forecast {
 // costOf assumes the worst: every node that may become a master must be shown to have all that it may overwrite.
 func (s *scene) costOf(actions []Action) Cost {
 	f := s.forecastOf(actions)
-	var victims []*member
-	for _, m := range s.members {
-		if f.mayOverwrite(m) {
-			victims = append(victims, m)
-		}
+	cost := f.lossBy(actions)
+	demoted := cmp.Or(pick(s.members, f.demotesWriter)...)
+	switch {
+	case demoted == nil:
+	case cost == Cost{}:
+		cost.Text = say.Textf("demotes %s, which is taking writes, and may lose the last of them",
+			"会把正在接受写入的 %s 降为从节点，可能丢失它最后的写入", demoted)
+	default:
+		cost.Text = say.Textf("demotes %s, which is taking writes, and %s", "会把正在接受写入的 %s 降为从节点，并且%s",
+			demoted, cost.Text)
 	}
+	return cost
+}
+
+// demotesWriter reports whether the actions replace a master that is taking writes, and that nothing has replaced yet.
+func (f *forecast) demotesWriter(m *member) bool {
+	promotesReplica := slices.ContainsFunc(f.promoted, func(o *member) bool { return o.leader == m && o != m })
+	return f.takesWrites(m) && (f.follows[m] != nil || promotesReplica)
+}
+
+// lossBy returns the data that the actions lose or may lose. Its text names each node that has such data.
+func (f *forecast) lossBy(actions []Action) Cost {
+	victims := pick(f.members, f.mayOverwrite)
 	if count := f.sureLoss(victims); count > 0 {
 		return Cost{Writes: count, Text: say.Textf("loses the %s that only %s has", "会丢失只有 %[2]s 才有的 %[1]s",
 			writes(count), victims[0])}
@@ -68,10 +86,11 @@ func (s *scene) costOf(actions []Action) Cost {
 	if len(victims) > 0 {
 		return Cost{Text: onlyOn(victims)}
 	}
-	if slices.ContainsFunc(actions, func(a Action) bool { return a.Verb == RepairAOF }) {
-		return Cost{Text: say.Textf("may lose the writes after the damage", "可能丢失损坏位置之后的写入")}
+	if i := slices.IndexFunc(actions, func(a Action) bool { return a.Verb == RepairAOF }); i >= 0 {
+		return Cost{Text: say.Textf("may lose the writes after the damage in the file of %s",
+			"可能丢失 %s 的文件里损坏位置之后的写入", actions[i].Node)}
 	}
-	for _, m := range s.members {
+	for _, m := range f.members {
 		if f.mayDoomWrites(m) {
 			return Cost{Text: say.Textf("may lose the writes that %s then accepts, since a failover replaces it",
 				"可能丢失 %s 随后接受的写入，因为故障转移会替换它", m)}
@@ -165,6 +184,9 @@ func (f *forecast) sureLoss(victims []*member) int {
 
 // mayDoomWrites reports whether a master gets to accept writes that a failover then drops.
 func (f *forecast) mayDoomWrites(m *member) bool {
+	if m.watch != nil && m.isLeader() && slices.Contains(f.promoted, m) && m.watch.NodeID == m.Name {
+		return true // the sentinels replace a master that was a replica at their last INFO
+	}
 	if !m.IsMaster || !m.hasFailover() {
 		return false
 	}

@@ -51,9 +51,9 @@ func nodesOf(members []*member) (nodes []*Node) {
 	return nodes
 }
 
-// ofStrays are the problems of a replica whose master isn't a node of the lab.
+// ofStrays are the problems of a replica whose master isn't a node of the lab, or is the replica itself.
 var ofStrays = []kinds.Kind{kinds.LinkDown, kinds.NeverReached, kinds.ForeignAddress, kinds.WrongMaster,
-	kinds.MasterDown, kinds.ClientReadOnly}
+	kinds.MasterDown, kinds.ClientReadOnly, kinds.NoMaster}
 
 // remedies returns what may cure the problem, the most direct first.
 func (p *labPlan) remedies() []remedy {
@@ -62,8 +62,8 @@ func (p *labPlan) remedies() []remedy {
 			return list
 		}
 	}
-	if p.leader.answers() && !p.leader.IsMaster && !p.leader.hasFailover() && slices.Contains(ofStrays, p.Problem) {
-		return []remedy{(*labPlan).adoptStray}
+	if slices.Contains(ofStrays, p.Problem) && p.isStray(p.topOf(p.named[0])) {
+		return []remedy{(*labPlan).adoptStray, (*labPlan).promoteStray}
 	}
 	switch p.Problem {
 	case kinds.BadAOF:
@@ -96,8 +96,6 @@ func (p *labPlan) remedies() []remedy {
 		return []remedy{(*labPlan).restoreCluster}
 	case kinds.TwoMasters:
 		return p.remediesForTwoMasters()
-	case kinds.NoMaster:
-		return []remedy{(*labPlan).breakCircle}
 	case kinds.ClientUnreachable:
 		return []remedy{(*labPlan).reachClients}
 	case kinds.OpenSlot:
@@ -365,16 +363,36 @@ func (p *labPlan) admitReplica() {
 	}
 }
 
-// adoptStray gives the lab's master to a replica of an unknown address, or makes it the master if there is none.
+// adoptStray points a stray replica at the master that exists.
 func (p *labPlan) adoptStray() {
-	masters := pick(p.members, func(m *member) bool { return m.IsMaster })
-	switch {
-	case p.masterOf(p.leader) != nil || p.leader.IsLinked:
-	case len(masters) == 0:
-		p.makeMaster(p.leader.Node)
-	case len(masters) == 1 && masters[0].answers():
-		p.follow(masters[0].Node, p.leader.Node)
+	stray, masters := p.topOf(p.named[0]), p.masters()
+	if p.leader.hasFailover() {
+		masters = pick(masters, func(m *member) bool { return m == p.leader && !p.mayBeReplaced(m) })
 	}
+	if len(masters) > 1 {
+		masters = pick(masters, p.takesWrites)
+	}
+	if len(masters) == 1 && masters[0].answers() {
+		p.heal([]*member{masters[0], stray})
+		p.follow(masters[0].Node, stray.Node)
+	}
+}
+
+// promoteStray makes a master of a stray replica, if there is no master and no failover is under way.
+func (p *labPlan) promoteStray() {
+	stray := p.topOf(p.named[0])
+	switch {
+	case len(p.masters()) > 0, p.suspicionOf(stray).Replacing():
+	case p.replicates(stray, stray) && p.masterOf(stray) != stray && !stray.hasFailover():
+		p.breakCircle()
+	case stray == p.leader:
+		p.makeMaster(stray.Node)
+	}
+}
+
+// masters includes those that are down, unless another master has replaced them.
+func (s *scene) masters() []*member {
+	return pick(s.members, func(m *member) bool { return m.IsMaster && (m.answers() || m.isLeader()) })
 }
 
 func (p *labPlan) replaceLostMaster() {

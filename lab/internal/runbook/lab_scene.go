@@ -92,7 +92,7 @@ func (s *scene) watchOf(m *member) (newest *view.WatchView) {
 		for i := 0; o.last.Sentinel != nil && i < len(o.last.Sentinel.Masters); i++ {
 			w := &o.last.Sentinel.Masters[i]
 			isListed := w.NodeID == m.Name || slices.ContainsFunc(w.Replicas, isMember)
-			if isListed && (newest == nil || w.ConfigEpoch > newest.ConfigEpoch) {
+			if isListed && (newest == nil || s.outranks(w, newest)) {
 				newest = w
 			}
 		}
@@ -100,11 +100,49 @@ func (s *scene) watchOf(m *member) (newest *view.WatchView) {
 	return newest
 }
 
-func (s *scene) leaderOf(m *member, owners []view.SlotOwner) *member {
-	top := m
-	for range s.members { // replicas may form a circle
-		top = cmp.Or(s.masterOf(top), top)
+// outranks reports whether one configuration counts before another. In the same epoch, one that names a master does.
+func (s *scene) outranks(w, other *view.WatchView) bool {
+	if w.ConfigEpoch != other.ConfigEpoch {
+		return w.ConfigEpoch > other.ConfigEpoch
 	}
+	return s.view.Node(w.NodeID).Role == view.Master && s.view.Node(other.NodeID).Role != view.Master
+}
+
+// topOf returns the end of a member's chain of masters. All who replicate a circle get the same member of it.
+func (s *scene) topOf(m *member) *member {
+	for range s.members {
+		m = cmp.Or(s.masterOf(m), m)
+	}
+	return cmp.Or(cmp.Or(pick(s.members, func(o *member) bool { return s.replicates(m, o) })...), m)
+}
+
+// replicates reports whether another member is in a member's chain of masters.
+func (s *scene) replicates(m, other *member) bool {
+	for range s.members {
+		if m = s.masterOf(m); m == nil || m == other {
+			return m != nil
+		}
+	}
+	return false
+}
+
+// isStray reports whether a running replica gets data from nowhere: it replicates an address that no node has, or
+// itself, maybe through other replicas.
+func (s *scene) isStray(m *member) bool {
+	if !m.answers() || m.IsMaster || m.now.ClusterMode {
+		return false
+	}
+	return s.replicates(m, m) || (s.masterOf(m) == nil && !m.IsLinked)
+}
+
+// takesWrites reports whether a member is a master whose data has just changed.
+func (s *scene) takesWrites(m *member) bool {
+	const recently = 5 * time.Second
+	return m.IsMaster && m.answers() && s.view.At.Sub(m.last.wroteAt) < recently && !m.last.wroteAt.IsZero()
+}
+
+func (s *scene) leaderOf(m *member, owners []view.SlotOwner) *member {
+	top := s.topOf(m)
 	if w := cmp.Or(m.watch, s.watchOf(top)); w != nil {
 		if promoted := s.member(w.Promoted); promoted != nil && w.Leads() && promoted.IsMaster {
 			return promoted

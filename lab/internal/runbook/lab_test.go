@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"redislab/lab/internal/kinds"
 	"redislab/lab/internal/runbook"
@@ -32,7 +33,7 @@ func newPair() *pair {
 func (p *pair) change(happen func()) {
 	for _, step := range []func(){func() {}, happen} {
 		step()
-		p.See(view.View{Nodes: []view.NodeView{p.m, p.r}, Faults: p.faults})
+		p.See(view.View{At: time.Unix(1, 0), Nodes: []view.NodeView{p.m, p.r}, Faults: p.faults})
 		p.SeeHost("m", p.host)
 	}
 }
@@ -85,11 +86,18 @@ func TestAdviceInALab(t *testing.T) {
 		"a cut link": {func(p *pair) { p.cut("m", "r") }, kinds.LinkDown, "r", "heal r"},
 		"a cut keeps commands away": {func(p *pair) { p.cut("m", rule.ClientEnd) },
 			kinds.Paused, "m", "heal m, CLIENT UNPAUSE m"},
+		"a replica of itself": {func(p *pair) { p.change(func() { p.r.MasterID, p.r.LinkStatus = "r", "down" }) },
+			kinds.NoMaster, "r", "REPLICAOF h 1 r"},
+		"two masters take writes": {func(p *pair) {
+			p.change(func() { p.r.Role, p.r.MasterID, p.r.ReplID, p.r.Keys = view.Master, "", "b", 6 })
+			p.write()
+		}, kinds.TwoMasters, "m r",
+			"REPLICAOF h 2 m: demotes m, which is taking writes, and may lose data that only m has"},
 		"nothing to repair": {func(p *pair) { p.write() }, kinds.LinkDown, "r", "INFO replication r"},
 	} {
 		p := newPair()
 		c.play(p)
-		if got := describe(p.Advise(c.problem, []string{c.node})); got != c.want {
+		if got := describe(p.Advise(c.problem, strings.Fields(c.node))); got != c.want {
 			t.Errorf("%s: advice = %q, want %q", name, got, c.want)
 		}
 	}

@@ -36,7 +36,7 @@ var warnings = map[Risk]say.Text{
 		En: "If `INFO keyspace` on any master lists a database other than db0, " +
 			"run redislab-node instead of redis-cli, which erases those keys.",
 		Zh: "如果任何主节点的 `INFO keyspace` 列出了 db0 以外的数据库，" +
-			"请把 redis-cli 换成 redislab-node，否则那些键会被抹掉。",
+			"请把 redis-cli 换成 redislab-node，否则那些键会被清除。",
 	},
 }
 

@@ -234,7 +234,7 @@ func (p *plan) fixSlots() {
 	case slices.ContainsFunc(p.Cluster, func(o *Node) bool { return o.Databases > 1 }):
 		program = "redislab-node"
 		en = " This cluster has several databases: don't use redis-cli or valkey-cli, whose fix can erase keys outside database 0."
-		zh = "这个集群有多个数据库：不要使用 redis-cli 或 valkey-cli，它们的 fix 可能抹掉 0 号数据库以外的键。"
+		zh = "这个集群有多个数据库：不要使用 redis-cli 或 valkey-cli，它们的 fix 可能清除 0 号数据库以外的键。"
 	case !hasOneDatabase(p.Cluster):
 		en, zh = " "+warnings[MovesSlots].En, warnings[MovesSlots].Zh
 	}

@@ -34,6 +34,7 @@ type nodeHistory struct {
 	firstBind    string   // its directive bind at its first reply
 	memberID     string   // its last ID in a cluster with other nodes
 	role         lab.Role // by its last reply
+	replID       string   // by its last reply
 	master       string   // the ID of the node that it last followed; "" for a master
 	formerMaster string   // that of the process before, unless the present one has been a replica too
 }
@@ -53,6 +54,7 @@ type look struct {
 	losses   *lossWatch
 
 	passwords map[string]string // of each node's default user, as last known
+	promoted  map[string]string // the node that somebody has promoted in place of each master; "" for none
 
 	logTime time.Time // the view's time, in the zone of the logs
 }
@@ -67,9 +69,10 @@ var (
 func (d *Diagnoser) look(ctx context.Context, l *lab.Lab) *look {
 	transcripts := l.Transcripts(ctx)
 	k := &look{lab: l, view: l.View(ctx), replies: map[string]evidence.Replies{}, losses: &d.losses,
-		passwords: map[string]string{}}
+		passwords: map[string]string{}, promoted: map[string]string{}}
 	in := evidence.Input{IsPractice: true, Today: k.view.At}
 	histories, named := map[string]*nodeHistory{}, namedAddrs(k.view)
+	cutOff := cutOffMasters(l.Events(), k.view)
 	for _, n := range k.view.Nodes {
 		node, h := l.Node(n.ID), d.nodes[n.ID]
 		if h == nil {
@@ -80,8 +83,9 @@ func (d *Diagnoser) look(ctx context.Context, l *lab.Lab) *look {
 		if node == nil || isAside(n, t, named) && !isListed(k.view, h.memberID) {
 			continue
 		}
+		k.promoted[n.ID] = h.promotedInPlaceOf(k.view, n)
 		o := evidence.Observation{Addr: n.Addr, Name: n.ID, FormerAddrs: n.FormerAddrs.All(), Role: cmp.Or(h.role, n.Role),
-			IsSuspended: n.State == lab.StatePaused}
+			IsSuspended: n.State == lab.StatePaused, WasCutOff: cutOff[n.ID], IsReplaced: k.promoted[n.ID] != ""}
 		switch {
 		case n.Ended(), !hasAnswered, errors.Is(t.Err, os.ErrDeadlineExceeded):
 			o.IsSilent = !n.Ended()
@@ -170,7 +174,7 @@ func (h *nodeHistory) take(n lab.NodeView, t lab.Transcript, now time.Time) evid
 	if n.Cluster != nil && len(n.Cluster.Members) > 1 {
 		h.memberID = n.Cluster.MyID
 	}
-	h.repliedAt, h.role, h.master = now, n.Role, n.MasterID
+	h.repliedAt, h.role, h.master, h.replID = now, n.Role, n.MasterID, n.ReplID
 	if n.Role == lab.Replica {
 		h.formerMaster = ""
 	}

@@ -15,6 +15,9 @@ type lossWatch struct {
 	grewAt  time.Time            // when that number last grew
 	now     time.Time
 
+	// holder is a replaced master that has the missing writes. They are lost for good once it becomes a replica.
+	holder string
+
 	isVerified bool // or else the node that has the writes may yet become the master
 }
 
@@ -37,10 +40,13 @@ func (w *lossWatch) note(v lab.View, now time.Time) {
 	for _, load := range v.Loads {
 		if load.Kind == lab.LoadWrites {
 			if load.Wrong > w.missing {
-				w.grewAt = now
+				w.grewAt, w.holder = now, replacedMaster(v)
 			}
 			w.missing, w.isVerified = load.Wrong, !load.IsUnverified
 		}
+	}
+	if v.Node(w.holder).Role == lab.Replica {
+		w.grewAt, w.holder = now, ""
 	}
 }
 

@@ -50,9 +50,8 @@ func (k *look) causes() (all []Cause) {
 	for i := range all {
 		c := &all[i]
 		n := k.view.Node(cmp.Or(c.Nodes...))
-		if c.Kind == LinkDown && n.MasterAddr != "" && n.MasterID == "" {
-			c.Summary = say.Textf("%s replicates %s, but no node of the lab has that address.",
-				"%s 复制的是 %s，但实验环境里没有节点使用这个地址。", n.ID, n.MasterAddr)
+		if c.Kind == LinkDown {
+			c.Summary = cmp.Or(k.describeWrongMaster(n), c.Summary)
 		}
 		if c.Kind == CopiedID && n.Role == lab.SentinelRole && len(c.Nodes) == 2 { // a name would replace the ID
 			c.Summary = say.Textf("Two sentinels have the same ID: %s and %s. They ignore each other, and the others "+
@@ -64,6 +63,23 @@ func (k *look) causes() (all []Cause) {
 		c.Summary = summarize(c.Summary, k.view)
 	}
 	return all
+}
+
+// describeWrongMaster returns the zero Text unless a replica follows a node that it shouldn't follow.
+func (k *look) describeWrongMaster(replica lab.NodeView) say.Text {
+	promoted := k.promoted[replica.MasterID]
+	switch {
+	case replica.MasterAddr == "":
+	case replica.MasterID == "":
+		return say.Textf("%s replicates %s, but no node of the lab has that address.",
+			"%s 复制的是 %s，但实验环境里没有节点使用这个地址。", replica.ID, replica.MasterAddr)
+	case replica.MasterID == replica.ID:
+		return say.Textf("%s is a replica of itself, so it gets no data.", "%s 被设成了自己的从节点，因此收不到数据。", replica.ID)
+	case promoted != "":
+		return say.Textf("%s has been promoted, but %s still replicates the old master, %s.",
+			"%s 已被提升为主节点，但 %s 仍在复制旧主节点 %s。", promoted, replica.ID, replica.MasterID)
+	}
+	return say.Text{}
 }
 
 // withEffects adds its first symptom to a cause that says little without it.

@@ -140,7 +140,7 @@ func describeNode(n view.NodeView, lang say.Lang) Change {
 	case n.Ended():
 		c.State, text = "stopped", say.Textf("has stopped", "已停止")
 	case !n.Answers():
-		c.State, text = "silent", say.Textf("gives no replies", "没有应答")
+		c.State, text = "silent", say.Textf("gives no replies", "没有响应")
 	case n.Role == view.Replica:
 		c.Master, c.Link = cmp.Or(n.MasterID, n.MasterAddr), n.LinkStatus
 		if n.SyncInProgress {

@@ -168,11 +168,11 @@ func failedOver(g *group) claim {
 	c := claim{at: p.at, assertions: []assertion{infoHas(p.heir, "role:master")}}
 	switch took := p.at.Sub(p.downAt).Round(time.Second); {
 	case !p.downAt.IsZero():
-		c.seen = say.Textf("%s replaced %s about %v after it stopped answering", "%[2]s 停止应答约 %[3]v 后，%[1]s 接替了它", p.heir.addr, p.old.addr, took)
+		c.seen = say.Textf("%s replaced %s about %v after it stopped answering", "%[2]s 停止响应约 %[3]v 后，%[1]s 接替了它", p.heir.addr, p.old.addr, took)
 	case p.wasDown:
 		c.seen = say.Textf("%s replaced %s, which was down before watch began", "%s 接替了 %s，后者在开始观察之前就已下线", p.heir.addr, p.old.addr)
 	default:
-		c.seen = say.Textf("%s replaced %s, which still answered then", "%s 接替了当时仍有应答的 %s", p.heir.addr, p.old.addr)
+		c.seen = say.Textf("%s replaced %s, which still answered then", "%s 接替了当时仍有响应的 %s", p.heir.addr, p.old.addr)
 	}
 	return c
 }
@@ -280,7 +280,7 @@ func afterFailover(g *group) Suggestion {
 	case g.failover != nil && g.failover.old.isSuspended():
 		return suggest(lesson, "Let the old master continue, and watch what it becomes.", "让旧主节点继续运行，看它会变成什么角色。")
 	case g.failover != nil && g.failover.old.isRunning() && !g.failover.old.answers():
-		return suggest(lesson, "Wait until the old master answers again, and watch what it becomes.", "等待旧主节点恢复应答，看它会变成什么角色。")
+		return suggest(lesson, "Wait until the old master answers again, and watch what it becomes.", "等待旧主节点恢复响应，看它会变成什么角色。")
 	case g.failover == nil || !g.failover.old.answers() && g.kind != Replication:
 		return suggest(lesson,
 			"Start the old master again, and watch it become a replica. It loses any keys that only it has.",
@@ -302,7 +302,7 @@ func suggestReshard(g *group) Suggestion {
 	if slices.ContainsFunc(g.answering(view.Master), (*node).usesOtherDatabases) {
 		return suggest(lesson,
 			"Move some slots with `redislab-node --cluster reshard`: redis-cli erases keys outside db0.",
-			"用 `redislab-node --cluster reshard` 迁移一些槽：redis-cli 会抹掉 db0 以外的键。")
+			"用 `redislab-node --cluster reshard` 迁移一些槽：redis-cli 会清除 db0 以外的键。")
 	}
 	return suggest(lesson, "Move some slots with `redis-cli --cluster reshard`.",
 		"用 `redis-cli --cluster reshard` 迁移一些槽。")

@@ -220,7 +220,7 @@ func (w *Watcher) noteState(n *node, at time.Time) {
 	} else if n.downAt.IsZero() && n.reply != nil {
 		n.downAt = at
 		if n.self.Role == view.Master { // a failover's times count from here
-			w.events.add(view.NewEvent(at, n.addr, view.EventExited, say.Textf("%s stopped answering", "%s 不再应答", n.addr), nil))
+			w.events.add(view.NewEvent(at, n.addr, view.EventExited, say.Textf("%s stopped answering", "%s 不再响应", n.addr), nil))
 		}
 	}
 	if signature := judging.Signature(n.view()); signature != n.signature {

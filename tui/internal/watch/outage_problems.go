@@ -199,7 +199,7 @@ func (o *outage) replicas() []*node {
 // What is known about the master of an outage.
 var (
 	stoppedState    = say.Text{En: "has stopped", Zh: "已停止"}
-	silentState     = say.Text{En: "doesn't answer", Zh: "没有应答"}
+	silentState     = say.Text{En: "doesn't answer", Zh: "没有响应"}
 	calledDownState = say.Text{En: "can't be reached by its peers", Zh: "对其他节点不可达"}
 	refusingState   = say.Text{En: "answers only with errors", Zh: "只回复错误"}
 	loadingState    = say.Text{En: "is still loading its data", Zh: "仍在加载数据"}
@@ -226,7 +226,7 @@ var (
 		Zh: "替换它之前，请先确认它是已停止、卡住了，还是只是从本机连不上。"}
 	restartCure   = say.Text{En: "Read the end of its log, then start it again.", Zh: "请查看它日志的末尾，然后重新启动它。"}
 	noReplicaCure = say.Text{En: "No replica answers either. Copy their data files before you start any node.",
-		Zh: "它的从节点也都没有应答。启动任何节点之前，请先备份它们的数据文件。"}
+		Zh: "它的从节点也都没有响应。启动任何节点之前，请先备份它们的数据文件。"}
 	promoteCure = say.Text{En: "Let a replica take over with `REPLICAOF NO ONE`.",
 		Zh: "请用 `REPLICAOF NO ONE` 让从节点接替。"}
 	chooseCure = say.Text{
@@ -241,5 +241,5 @@ var (
 	sentinelCure = say.Text{En: "The sentinels can promote a replica after down-after-milliseconds, if enough agree.",
 		Zh: "如果有足够多的哨兵同意，down-after-milliseconds 之后它们可以提升从节点。"}
 	noSentinelCure = say.Text{En: "No sentinel answers either, and a failover needs most of them.",
-		Zh: "哨兵也都没有应答，而故障转移需要多数哨兵。"}
+		Zh: "哨兵也都没有响应，而故障转移需要多数哨兵。"}
 )

@@ -163,7 +163,7 @@ func (s *Snapshot) Hide(text string) string { return secret.Hide(text, s.secrets
 func (s *Snapshot) Save(g Group, dir string) error {
 	r := g.result
 	if len(r.Nodes) == 0 {
-		return say.Errorf("none of these nodes answers, so there is nothing to save", "这些节点都没有应答，没有可保存的内容")
+		return say.Errorf("none of these nodes answers, so there is nothing to save", "这些节点都没有响应，没有可保存的内容")
 	}
 	r.Logs = nil
 	for _, l := range g.result.Logs {

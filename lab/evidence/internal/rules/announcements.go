@@ -20,7 +20,7 @@ var announcementRules = []rule{{
 	test: inEach(wrongAnnouncement),
 	words: say.Text{
 		En: "%s announces the address %s, where nothing answers. Other nodes and clients look for it there.",
-		Zh: "%s 对外公布的地址是 %s，但那里没有应答。其他节点和客户端都会去那里找它。",
+		Zh: "%s 对外公布的地址是 %s，但那里没有响应。其他节点和客户端都会去那里找它。",
 	},
 	advice: announceAdvice, explains: with(explainedBySetup, kinds.BusCut),
 }, {
@@ -28,7 +28,7 @@ var announcementRules = []rule{{
 	test: inEach(wrongSentinelAnnouncement),
 	words: say.Text{
 		En: "%s announces the address %s, where nothing answers. So the other sentinels can't ask it for its vote.",
-		Zh: "%s 对外公布的地址是 %s，但那里没有应答，其他哨兵因此无法向它拉票。",
+		Zh: "%s 对外公布的地址是 %s，但那里没有响应，其他哨兵因此无法向它拉票。",
 	},
 	advice: announceAdvice, explains: with(explainedBySetup, kinds.NoMajority, kinds.NotAgreed, kinds.DeadSentinels),
 }, {

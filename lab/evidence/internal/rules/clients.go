@@ -506,7 +506,7 @@ var clientRules = []rule{{
 	words: say.Text{
 		En: "The address doesn't answer. Common causes: a firewall is in the way, the host is gone, " +
 			"clients open too many connections, or a node announces an address that clients can't reach.",
-		Zh: "该地址没有应答。常见原因：被防火墙拦截、主机已不存在、客户端建连过多，或节点通告了客户端无法访问的地址。",
+		Zh: "该地址没有响应。常见原因：被防火墙拦截、主机已不存在、客户端建连过多，或节点通告了客户端无法访问的地址。",
 	},
 	advice: clientAdvice, explains: explainedByConnection,
 }, {

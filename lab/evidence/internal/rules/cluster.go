@@ -50,7 +50,7 @@ var clusterRules = []rule{{
 	words: say.Text{
 		En: "These nodes answer clients, but %s considers them down: %s. Unless they have just returned, " +
 			"the cluster bus is cut.",
-		Zh: "这些节点能应答客户端，但 %s 认为它们已下线：%s。除非它们刚刚恢复，否则就是集群总线不通。",
+		Zh: "这些节点能响应客户端，但 %s 认为它们已下线：%s。除非它们刚刚恢复，否则就是集群总线不通。",
 	},
 	advice: handshakeAdvice, explains: explainedByBus,
 }, {
@@ -88,7 +88,7 @@ var clusterRules = []rule{{
 	test: inState(openHandshakes),
 	words: say.Text{
 		En: "%s is trying to meet nodes that haven't answered on their bus port: %s.",
-		Zh: "%s 正在尝试与一些节点握手，但它们的总线端口还没有应答：%s。",
+		Zh: "%s 正在尝试与一些节点握手，但它们的总线端口还没有响应：%s。",
 	},
 	advice: handshakeAdvice,
 }, {
@@ -394,7 +394,7 @@ func strangers(st *state.State) (all []match) {
 			if len(s.Cluster.Members) == 1 && len(lostIDs) == 1 {
 				m.lead, m.lacksWords = say.Textf("%s is alone, with a new ID: it has lost its nodes.conf, or was reset. "+
 					"The others still list the old ID, as noaddr.",
-					"%s 孤立在外，换了新的 ID：它丢失了 nodes.conf，或被重置过。其他节点仍列着旧 ID，标记为 noaddr。", s.Node), true
+					"%s 已脱离集群，换了新的 ID：它丢失了 nodes.conf，或被重置过。其他节点仍保留旧 ID，标记为 noaddr。", s.Node), true
 				m = m.quoting(lostIDs...)
 			}
 			all = append(all, m.quoting(first.IDQuote, s.IDQuote))

@@ -80,7 +80,7 @@ var dataRules = []rule{{
 }, {
 	kind: kinds.Emptied, tense: Now, later: pastIfCache, effect: LosesData, isWipe: true,
 	test:   inCopy(copiedEmptyMaster),
-	words:  say.Text{En: "%s replaced its data with a copy of an empty master.", Zh: "%s 用一个空主节点的副本覆盖了自己的数据。"},
+	words:  say.Text{En: "%s replaced its data with a copy of an empty master.", Zh: "%s 从一个空的主节点全量复制，覆盖了自己的数据。"},
 	advice: emptiedAdvice, procedures: restore,
 }, {
 	kind: kinds.Emptied, tense: Now, later: pastIfCache, effect: MayLoseData, isWipe: true,
@@ -104,7 +104,7 @@ var dataRules = []rule{{
 	test: inCopy(overwroteWritableReplica),
 	words: say.Text{
 		En: "%s is a writable replica, and a full resync has erased whatever clients wrote to it.",
-		Zh: "%s 是可写的从节点，全量复制已抹掉客户端直接写入它的数据。",
+		Zh: "%s 是可写的从节点，客户端直接写入它的数据已在全量复制时被丢弃。",
 	},
 	advice: keysDifferAdvice,
 }, {
@@ -117,11 +117,19 @@ var dataRules = []rule{{
 	advice: lostWritesAdvice,
 }, {
 	kind: kinds.LostWrites, tense: Now, later: pastOnceReplied, effect: LosesData,
+	test: inDivergence(splitBrainWrites),
+	words: say.Text{
+		En: "Split brain: %s kept acknowledging writes while it was cut off. They were lost when it became a replica of %s.",
+		Zh: "脑裂：%s 被隔离期间仍在确认写入。它成为 %s 的从节点时，这些写入都丢失了。",
+	},
+	advice: splitBrainAdvice,
+}, {
+	kind: kinds.LostWrites, tense: Now, later: pastOnceReplied, effect: LosesData,
 	test: inDivergence(moreThanMessages),
 	words: say.Text{
 		En: "Another node was %d bytes of replication ahead of the new master %s: a split brain, " +
 			"or a replica was promoted while behind. A resync erased those writes.",
-		Zh: "另一个节点比新主节点 %[2]s 多出 %[1]d 字节的复制数据：发生了脑裂，或被提升的从节点当时落后。全量复制已抹掉这些写入。",
+		Zh: "另一个节点比新主节点 %[2]s 多出 %[1]d 字节的复制数据：发生了脑裂，或被提升的从节点当时落后。这些写入已在全量复制时被丢弃。",
 	},
 	advice: lostWritesAdvice,
 }, {
@@ -130,7 +138,7 @@ var dataRules = []rule{{
 	words: say.Text{
 		En: "A resync erased %d bytes that the new master %s lacks: writes during a split brain, " +
 			"or only the sentinels' messages to a frozen master.",
-		Zh: "全量复制抹掉了新主节点 %[2]s 没有的 %[1]d 字节：可能是脑裂期间的写入，也可能只是哨兵发给卡住的主节点的消息。",
+		Zh: "旧主节点比新主节点 %[2]s 多出的 %[1]d 字节在全量复制时被丢弃：可能是脑裂期间的写入，也可能只是哨兵发给卡住的主节点的消息。",
 	},
 	advice: lostWritesAdvice,
 }, {
@@ -228,13 +236,18 @@ var (
 	keysDifferAdvice = advice{text: say.Text{
 		En: "Compare `redis-cli --scan` on both nodes, and check replica-read-only and replica-ignore-maxmemory. " +
 			"A full resync erases keys that only the replica has.",
-		Zh: "请比较两个节点的 `redis-cli --scan`，并检查 replica-read-only 和 replica-ignore-maxmemory。全量复制会抹掉仅存于从节点的键。",
+		Zh: "请比较两个节点的 `redis-cli --scan`，并检查 replica-read-only 和 replica-ignore-maxmemory。全量复制会清除仅存于从节点的键。",
 	}}
 	lostWritesAdvice = advice{lesson: "sentinel/lost-writes",
 		text: say.Text{
 			En: "Compare the writes from that time with your application's records. " +
 				"min-replicas-to-write and WAIT limit such losses.",
 			Zh: "请对照应用的记录，核对那段时间的写入。min-replicas-to-write 和 WAIT 可以减少这类丢失。",
+		}}
+	splitBrainAdvice = advice{lesson: "sentinel/lost-writes",
+		text: say.Text{
+			En: "To lose less, set min-replicas-to-write and a short min-replicas-max-lag, or send `WAIT` after writes.",
+			Zh: "要少丢数据，请设置 min-replicas-to-write 并调短 min-replicas-max-lag，或在写入后发送 `WAIT`。",
 		}}
 	replicaLagAdvice = advice{lesson: "operations/health",
 		text: say.Text{
@@ -305,7 +318,7 @@ func differingKeys(st *state.State) (all []match) {
 			quoting(s.Quotes("db0 slave_read_only master_repl_offset")...).quoting(master.Reply().Quotes("db0")...)
 		if n.Keys() > master.Keys() && s.Info["slave_read_only"] == "0" {
 			m.detail = say.Textf("It is a writable replica, and a resync erases what clients wrote to it.",
-				"它是可写的从节点，全量复制会抹掉客户端直接写入它的数据。")
+				"它是可写的从节点，全量复制会清除客户端直接写入它的数据。")
 			m.effect = MayLoseData
 		}
 		if n.Keys() < master.Keys() && s.Get("evicted_keys") > 0 && s.Value("replica-ignore-maxmemory") == "no" {

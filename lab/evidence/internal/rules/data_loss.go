@@ -166,6 +166,7 @@ const (
 	onlyMessages inDivergence = iota
 	maybeMessages
 	moreThanMessages
+	splitBrainWrites // a watcher has seen the partition, and a client misses writes
 )
 
 func (t inDivergence) matches(st *state.State, _ *rule) (all []match) {
@@ -173,11 +174,26 @@ func (t inDivergence) matches(st *state.State, _ *rule) (all []match) {
 		if e.Kind != kinds.Diverged {
 			continue
 		}
-		if judgeDivergence(st, e, e.Surplus) == t {
-			all = append(all, saying(e.Surplus, e.Source.Node).about(e.Source.Node).at(e).quoting(e.Quote))
+		n := e.Source.Node
+		m, judged := saying(e.Surplus, n), judgeDivergence(st, e, e.Surplus)
+		if old := splitBrainLoser(st, n); old != nil {
+			m, judged = saying(old, n), splitBrainWrites
+		}
+		if judged == t {
+			all = append(all, m.about(n).at(e).quoting(e.Quote))
 		}
 	}
 	return all
+}
+
+// splitBrainLoser returns the node that a master replaced during a partition, if that node has become its replica and
+// writes are missing. Otherwise it returns nil.
+func splitBrainLoser(st *state.State, master *state.Node) *state.Node {
+	old := lists.Last(lists.Filter(st.Promotions, func(p state.Promotion) bool { return p.Node == master })).Old
+	if old == nil || !st.Observed(master).LacksWrites || !st.Observed(old).WasCutOff || old.Now().Master != master {
+		return nil
+	}
+	return old
 }
 
 func judgeDivergence(st *state.State, e *state.Entry, extra int64) inDivergence {

@@ -73,7 +73,7 @@ var syncErrors = []syncError{
 		}, linkUnreachableAdvice},
 	{state.DialRefused, silence, say.Text{En: "That address refuses connections.", Zh: "该地址拒绝连接。"}, linkRefusedAdvice},
 	{state.DialUnanswered, silence,
-		say.Text{En: "It gets no answer from that address.", Zh: "它得不到该地址的应答。"}, linkUnreachableAdvice},
+		say.Text{En: "It gets no answer from that address.", Zh: "它得不到该地址的响应。"}, linkUnreachableAdvice},
 	{state.ClosedEarly, silence,
 		say.Text{En: "The connection is closed before the sync begins.", Zh: "连接在同步开始前就被关闭。"}, linkClosedAdvice},
 	{state.TransferCut, otherError, say.Text{

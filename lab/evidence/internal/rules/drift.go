@@ -74,7 +74,7 @@ var driftRules = []rule{{
 	words: say.Text{
 		En: "The replica %s accepts writes. A client that has missed a failover gets no error there, " +
 			"and a resync erases what it wrote.",
-		Zh: "从节点 %s 接受写入。没有跟上故障转移的客户端在那里不会收到错误，而全量复制会抹掉它写入的数据。",
+		Zh: "从节点 %s 接受写入。没有跟上故障转移的客户端在那里不会收到错误，而全量复制会清除它写入的数据。",
 	},
 	advice: advice{lesson: "replication/read-only", text: say.Text{
 		En: "Set replica-read-only to yes on every server, unless your application needs to write there.",

@@ -80,12 +80,12 @@ var (
 		text: say.Text{
 			En: "Check that the missing sentinels run and answer each other: bind, protected-mode, passwords, announce-ip and " +
 				"the firewall. `SENTINEL SENTINELS NAME` lists who counts, even sentinels that are gone for good.",
-			Zh: "请确认缺少的哨兵正在运行且彼此能应答：检查 bind、protected-mode、密码、announce-ip 和防火墙。`SENTINEL SENTINELS NAME` 会列出计入总数的哨兵，包括不会再回来的。",
+			Zh: "请确认缺少的哨兵正在运行且彼此能响应：检查 bind、protected-mode、密码、announce-ip 和防火墙。`SENTINEL SENTINELS NAME` 会列出计入总数的哨兵，包括不会再回来的。",
 		},
 		collected: say.Text{
 			En: "Check that the missing sentinels run and answer each other: " +
 				"bind, protected-mode, passwords, announce-ip and the firewall. Sentinels that are gone for good still count.",
-			Zh: "请确认缺少的哨兵正在运行且彼此能应答：检查 bind、protected-mode、密码、announce-ip 和防火墙。不会再回来的哨兵也仍然计入总数。",
+			Zh: "请确认缺少的哨兵正在运行且彼此能响应：检查 bind、protected-mode、密码、announce-ip 和防火墙。不会再回来的哨兵也仍然计入总数。",
 		}}
 	notAgreedAdvice = advice{lesson: "sentinel/o-down",
 		text: say.Text{

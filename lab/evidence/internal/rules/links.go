@@ -149,7 +149,7 @@ var linkRules = []rule{{
 		text: say.Text{
 			En: "Collect the rest of this log, and the master's log from that time. A dial that gets no answer lasts " +
 				"until repl-timeout.",
-			Zh: "请收集这份日志的后续部分，以及主节点当时的日志。得不到应答的连接会一直等到 repl-timeout。",
+			Zh: "请收集这份日志的后续部分，以及主节点当时的日志。得不到响应的连接会一直等到 repl-timeout。",
 		}},
 }, {
 	kind: kinds.Syncing, standing: question, tense: Now,
@@ -180,7 +180,7 @@ var linkRules = []rule{{
 	test: laggingReplicas{},
 	words: say.Text{
 		En: "%s lists a replica as far behind or silent. A failover to it would lose what it lacks.",
-		Zh: "%s 列出的从节点里，有一个落后很多或没有应答。切换到该从节点会丢失它缺少的数据。",
+		Zh: "%s 列出的从节点里，有一个落后很多或没有响应。切换到该从节点会丢失它缺少的数据。",
 	},
 	advice: replicaLagAdvice,
 }, {
@@ -203,9 +203,9 @@ var (
 		}}
 	linkFlapsAdvice = advice{lesson: "operations/limits",
 		text: say.Text{
-			En: "Collect the logs of both nodes: the one that closes the link usually says why. " +
+			En: "Read the logs of both nodes: the one that closes the link usually says why. " +
 				"Check client-output-buffer-limit, repl-timeout, and any proxy in between.",
-			Zh: "请收集两个节点的日志：关闭连接的一方通常会说明原因。并检查 client-output-buffer-limit、repl-timeout 和中间的代理。",
+			Zh: "请查看两个节点的日志：关闭连接的一方通常会说明原因。并检查 client-output-buffer-limit、repl-timeout 和中间的代理。",
 		}}
 	linkProtectedAdvice = advice{lesson: "cluster/protected",
 		text: say.Text{

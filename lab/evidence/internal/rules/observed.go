@@ -37,14 +37,14 @@ var observedRules = []rule{{
 			text: say.Textf("`kill -CONT %d` lets it continue.", "`kill -CONT %d` 可以让它继续运行。", o.PID)}
 		if o.Container != "" {
 			m.lead, m.lacksWords = say.Textf("%s is paused. It keeps its port, and answers nobody.",
-				"%s 已被暂停。它仍占着端口，但不应答任何人。", name), true
+				"%s 已被暂停。它仍占着端口，但不响应任何请求。", name), true
 			m.advice.text = say.Textf("`docker unpause %s` lets it continue.", "`docker unpause %s` 可以让它继续运行。", o.Container)
 		}
 		return m, o.IsSuspended
 	}),
 	words: say.Text{
 		En: "%s is suspended, as by Ctrl-Z or `kill -STOP`. It keeps its port, and answers nobody.",
-		Zh: "%s 已被挂起（例如按了 Ctrl-Z 或执行了 `kill -STOP`）。它仍占着端口，但不应答任何人。",
+		Zh: "%s 已被挂起（例如按了 Ctrl-Z 或执行了 `kill -STOP`）。它仍占着端口，但不响应任何请求。",
 	},
 	advice: stalledAdvice, explains: explainedByStall,
 }, {
@@ -55,7 +55,7 @@ var observedRules = []rule{{
 	words: say.Text{
 		En: "%s runs and keeps its port, but doesn't answer. A slow disk, or a command such as `DEBUG SLEEP`, " +
 			"may be blocking it.",
-		Zh: "%s 仍在运行并占着端口，但没有应答。可能是磁盘太慢，或 `DEBUG SLEEP` 之类的命令阻塞了它。",
+		Zh: "%s 仍在运行并占着端口，但没有响应。可能是磁盘太慢，或 `DEBUG SLEEP` 之类的命令阻塞了它。",
 	},
 	advice: stalledAdvice, explains: explainedByStall,
 }, {

@@ -2,7 +2,9 @@ package rules
 
 import (
 	"cmp"
+	"slices"
 
+	"redislab/lab/evidence/internal/sentence"
 	"redislab/lab/internal/kinds"
 	"redislab/lab/internal/runbook"
 	"redislab/lab/say"
@@ -120,4 +122,15 @@ var practiceCures = map[kinds.Kind]say.Text{
 			"A new cluster takes `--cluster-replicas 1`.",
 		Zh: "请再加入一个节点，向它发送 `CLUSTER REPLICATE` 和该主节点的 ID。新建集群时可以加上 `--cluster-replicas 1`。",
 	},
+}
+
+// AdviceOn returns the usual advice on a kind of finding for somebody who follows a tutorial, with its warning.
+func AdviceOn(kind kinds.Kind) say.Text {
+	i := slices.IndexFunc(rules, func(r rule) bool { return r.kind == kind })
+	if i < 0 {
+		return say.Text{}
+	}
+	usual := Finding{Fix: rules[i].advice.text, Risk: rules[i].advice.risk, Repair: Repair{Problem: kind}}
+	cure, risk := usual.PracticeCure()
+	return sentence.Join(cure, risk.Warning())
 }

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -48,6 +49,11 @@ var replacementRules = []rule{{
 	advice: lostWritesAdvice,
 }}
 
+var cutOffWords = say.Text{
+	En: "%s was replaced while a network partition cut it off. It kept running as a master: a split brain.",
+	Zh: "%s 因网络分区被隔离，随后被替换。它当时仍以主节点身份运行，这就是脑裂。",
+}
+
 // replacedAlive finds the last failover, if it was unplanned and its old master still replies from the same process.
 func replacedAlive(st *state.State) []match {
 	f := lists.Last(st.Failovers)
@@ -66,15 +72,21 @@ func replacedAlive(st *state.State) []match {
 	if !isDated || !isZoneKnown || !startedBy.Before(first.At) {
 		return nil
 	}
+	demoted := cmp.Or(old.Now().Run, new(state.Run)).Demoted
+	if demoted != nil && demoted.At.Before(first.At) { // sentinels also replace a master that has become a replica
+		return nil
+	}
 	timeout := "down-after-milliseconds"
 	if f.IsCluster {
 		timeout = "cluster-node-timeout"
 	}
 	m := saying(old, timeout).about(old).at(st.LastEntry(f))
-	if run := old.Now().Run; run != nil && run.Demoted != nil && run.Demoted.At.After(m.entry.At) {
-		m = m.at(run.Demoted)
+	if demoted != nil && demoted.At.After(m.entry.At) {
+		m = m.at(demoted)
 	}
-	if name, took := slowestCommand(s); took > time.Second {
+	if st.Observed(old).WasCutOff {
+		m.lead, m.lacksWords, m.advice = say.Textf(cutOffWords.En, cutOffWords.Zh, old), true, &splitBrainAdvice
+	} else if name, took := slowestCommand(s); took > time.Second {
 		m.detail = say.Textf("%s took %.1f s there.", "%s 在那里执行了 %.1f 秒。", commandName(name), took.Seconds())
 		m = m.quoting(s.InfoQuotes["cmdstat_"+name])
 	}

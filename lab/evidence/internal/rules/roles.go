@@ -46,7 +46,7 @@ var roleRules = []rule{{
 	}),
 	words: say.Text{
 		En: "%s doesn't answer, and nothing shows that another node took over.",
-		Zh: "%s 没有应答，也没有迹象表明其他节点接替了它。",
+		Zh: "%s 没有响应，也没有迹象表明其他节点接替了它。",
 	},
 	advice: masterDownAdvice, procedures: recoverMaster, explains: explainedByDeadMaster,
 }, {
@@ -202,7 +202,7 @@ var (
 	nodeDownAdvice = advice{lesson: "operations/health",
 		text: say.Text{
 			En: "Check whether those nodes run and answer at their addresses, and collect their logs.",
-			Zh: "请确认这些节点是否在运行、能否在各自的地址应答，并收集它们的日志。",
+			Zh: "请确认这些节点是否在运行、能否在各自的地址响应，并收集它们的日志。",
 		}}
 )
 
@@ -241,6 +241,8 @@ func isMissedMaster(st *state.State, n *state.Node) bool {
 		return false
 	case st.Observed(n).IsReplaced, st.Observed(n).PID != 0: // a process that runs needs no start
 		return false
+	case wasReplacedByHand(st, n):
+		return false
 	case st.IsCluster: // the rules for elections judge a master that others have flagged
 		return (s.Ended != "" || st.IsUnanswered(s.DownBy) && len(n.Slots) > 0) &&
 			(len(n.Slots) > 0 || len(st.Snapshots) == 0)
@@ -278,19 +280,65 @@ func downNodes(st *state.State, areCollected bool) []match {
 	return []match{m}
 }
 
-// replicationCircle finds replicas that replicate each other, or a replica of itself.
+// replicationCircle finds replicas that replicate each other, or a replica of itself. If a master of their data
+// exists, they are only replicas whose link is down.
 func replicationCircle(st *state.State) []match {
 	for _, n := range st.Members() {
 		m := match{effect: StopsWrites}
 		for o := n; len(m.nodes) < 10 && o.Now().Reply != nil && o.Now().Ended == "" && o.Role == view.Replica; {
 			m.nodes, m.quotes = append(m.nodes, o), append(m.quotes, o.Reply().Quotes("role master_host master_port")...)
-			if o = o.Now().Master; o == n || n.FollowsItself {
-				m.args = []any{sentence.List(m.nodes)}
-				return []match{m}
+			if o = o.Now().Master; o != n && !n.FollowsItself {
+				continue
 			}
+			if hasMasterElsewhere(st, n) {
+				break
+			}
+			m.args = []any{sentence.List(m.nodes)}
+			if n.FollowsItself {
+				m.lead, m.lacksWords = say.Textf(ownReplicaWords.En, ownReplicaWords.Zh, n), true
+			}
+			return []match{m}
 		}
 	}
 	return nil
+}
+
+var ownReplicaWords = say.Text{
+	En: "There is no master: %s is a replica of itself. Writes get READONLY.",
+	Zh: "没有主节点：%s 被设成了自己的从节点，写入都会得到 READONLY。",
+}
+
+// hasMasterElsewhere reports whether a master has replied that a replica outside its tree belongs to: they share a
+// replication history, or the replica's sentinels name it. A learner's nodes all belong together.
+func hasMasterElsewhere(st *state.State, replica *state.Node) bool {
+	return slices.ContainsFunc(st.Members(), func(o *state.Node) bool {
+		if !repliedAsMaster(st, o) {
+			return false
+		}
+		isNamed := slices.ContainsFunc(replica.Sentinels, func(w *state.Watch) bool { return w.Master == o })
+		return st.IsPractice || isNamed || sharesHistory(o, replica)
+	})
+}
+
+// sharesHistory reports whether a master writes a replica's replication history, or has continued it.
+func sharesHistory(master, replica *state.Node) bool {
+	if master.Now().Reply == nil || replica.Now().Reply == nil {
+		return false
+	}
+	id, info := replica.Reply().Info["master_replid"], master.Reply().Info
+	return address.IsID(id) && (info["master_replid"] == id || info["master_replid2"] == id)
+}
+
+// wasReplacedByHand reports whether a master that no sentinel watches has a successor, although some of its replicas
+// still wait for it.
+func wasReplacedByHand(st *state.State, old *state.Node) bool {
+	if len(old.Sentinels) > 0 {
+		return false
+	}
+	return slices.ContainsFunc(st.Members(), func(o *state.Node) bool {
+		isContinued := func(replica *state.Node) bool { return sharesHistory(o, replica) }
+		return repliedAsMaster(st, o) && slices.ContainsFunc(st.ReplicasOf(old), isContinued)
+	})
 }
 
 func repliedAsMaster(st *state.State, n *state.Node) bool {

@@ -284,7 +284,7 @@ var (
 		text: say.Text{
 			En: "Check that those sentinels run and answer at their addresses: bind, protected-mode, passwords, " +
 				"announce-ip and the firewall.",
-			Zh: "请确认这些哨兵正在运行，并能在各自的地址应答：检查 bind、protected-mode、密码、announce-ip 和防火墙。",
+			Zh: "请确认这些哨兵正在运行，并能在各自的地址响应：检查 bind、protected-mode、密码、announce-ip 和防火墙。",
 		}}
 	reconfigLoopAdvice = advice{lesson: "sentinel/wrong-address",
 		text: say.Text{

@@ -127,6 +127,7 @@ type Observation struct {
 	CameBackEmpty bool   // its last process had keys, and the present one has had none
 	WasWiped      bool   // it restarted as a master without its keys, whatever it holds or is now
 	LacksWrites   bool   // it is a master, and a client has just missed writes that had been acknowledged
+	WasCutOff     bool   // by a network partition, when it was last considered down as a master
 	FormerMaster  string // of the process before the present one
 	FormerDir     string // of its last process that was a member of a cluster
 

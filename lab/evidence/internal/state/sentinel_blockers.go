@@ -225,7 +225,7 @@ func (w *Watch) judgeElection(abort *Entry, watchesOthers bool) Blocker {
 	case voters == 1 && w.agreed <= 1:
 		v.Rule = kinds.NoMajority
 		v.Text = sentence.Join(say.Textf("%s wasn't elected: it got only its own vote, and no other sentinel answered.",
-			"%s 没有当选：它只得到自己的一票，其他哨兵都没有应答。", w.Sentinel), leaderRule)
+			"%s 没有当选：它只得到自己的一票，其他哨兵都没有响应。", w.Sentinel), leaderRule)
 	case own < voters && 2*max(own, best) <= voters && voters >= w.agreed:
 		v.Rule = kinds.Election
 		v.Text = say.Textf("The votes were split: %s got %d of the %d that were cast, and no candidate had a majority.",

@@ -1,0 +1,56 @@
+package diagnosis
+
+import (
+	"redislab/lab"
+	"redislab/lab/view"
+	"redislab/node/event"
+)
+
+// cutOffMasters says for each node whether a partition was the reason when it was last considered down as a master.
+func cutOffMasters(events []lab.Event, v lab.View) map[string]bool {
+	cutOff := map[string]bool{}
+	for _, e := range events {
+		condition := view.Condition(e.Fields["condition"])
+		switch {
+		case e.Kind == lab.EventStarted:
+			cutOff[e.Node] = false
+		case condition == "":
+		case e.Fields["name"] == event.SDown:
+			cutOff[v.NodeAt(e.Fields["addr"])] = condition == view.ConditionCutOff
+		case e.Kind == event.ClusterFail:
+			cutOff[e.Fields["node"]] = condition == view.ConditionCutOff
+		}
+	}
+	return cutOff
+}
+
+// promotedInPlaceOf returns the node that somebody has promoted in place of a master that doesn't answer, or "".
+// h is the history of that master.
+func (h *nodeHistory) promotedInPlaceOf(v lab.View, old lab.NodeView) string {
+	hasFailover := old.ClusterMode || len(v.Watched()) > 0
+	if old.Answers() || h.role != lab.Master || hasFailover {
+		return ""
+	}
+	return successorOf(v, h.replID)
+}
+
+// replacedMaster returns a node that answers as a master although it has a successor, or "".
+func replacedMaster(v lab.View) string {
+	for _, n := range v.Nodes {
+		if n.Answers() && n.Role == lab.Master && successorOf(v, n.ReplID) != "" {
+			return n.ID
+		}
+	}
+	return ""
+}
+
+// successorOf returns the running master that has continued a replication history, or "".
+func successorOf(v lab.View, replID string) string {
+	for _, n := range v.Nodes {
+		continues := replID != "" && n.OldReplID == replID
+		if continues && n.Role == lab.Master && n.Answers() {
+			return n.ID
+		}
+	}
+	return ""
+}
