@@ -153,8 +153,11 @@ func (f *forecast) mayOverwrite(m *member) bool {
 	if m.isSentinel() || !m.mayHaveKeys() {
 		return false
 	}
-	if master := f.follows[m]; master != nil && !f.covers(master, m) {
-		return true
+	for follower, master := range f.follows {
+		copiesMaster := m == follower || (m != master && f.replicates(m, follower))
+		if copiesMaster && !f.covers(master, m) {
+			return true
+		}
 	}
 	return slices.ContainsFunc(f.heirsOf(m.leader), func(heir *member) bool {
 		isNewMaster := heir != m.leader || heir.last.hasEnded // then even a dead node's copy is doomed

@@ -82,8 +82,8 @@ var looks = []look{
 			"or a topology with `endpoint=master`.",
 		Zh: "这个客户端只知道旧主节点。要跟随故障转移，需要哨兵，或给拓扑加上 `endpoint=master`。"}},
 	{problems: []kinds.Kind{kinds.UndonePromotion}, command: askVoter, hint: say.Text{
-		En: "To change the master, send `SENTINEL FAILOVER {name}` to a sentinel.",
-		Zh: "要更换主节点，请向哨兵发送 `SENTINEL FAILOVER {name}`。"}},
+		En: "To change the master, send `SENTINEL FAILOVER {name}` to a sentinel. That may lose the last writes.",
+		Zh: "要更换主节点，请向哨兵发送 `SENTINEL FAILOVER {name}`。这可能丢失最后的写入。"}},
 	{problems: []kinds.Kind{kinds.ManualTimeout}, command: "INFO replication", hint: say.Text{
 		En: "Once the replica is in sync, send `CLUSTER FAILOVER` again. Add `FORCE` if its master is down.",
 		Zh: "从节点同步后，请再发送一次 `CLUSTER FAILOVER`。如果主节点已下线，请加上 `FORCE`。"}},

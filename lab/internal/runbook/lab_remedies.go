@@ -195,7 +195,9 @@ func (p *labPlan) heal(members []*member) {
 
 // revive ends the faults of a node itself.
 func (p *labPlan) revive(m *member) {
+	isReplacedByHand := m.isServer() && m.IsMaster && !m.isLeader() && !m.hasFailover()
 	switch {
+	case m.now.Ended() && isReplacedByHand: // it would return as a second master
 	case m.last.host.HasBadDisk, m.now.PoweredOff:
 		p.do(RepairHost, m)
 	case m.now.State == view.StatePaused:
@@ -256,6 +258,11 @@ func (p *labPlan) restoreLinks() {
 		replicas = p.replicas()
 	}
 	p.restore(append(withoutEnded(p.leader), replicas...))
+	p.repoint(replicas)
+}
+
+// repoint gives the leader to the replicas that wait for another master, unless sentinels or a cluster will do that.
+func (p *labPlan) repoint(replicas []*member) {
 	for _, m := range replicas {
 		isAstray := m.answers() && !m.IsMaster && !m.IsLinked && p.masterOf(m) != p.leader
 		if isAstray && !m.hasFailover() && p.leader.IsMaster {
@@ -269,6 +276,7 @@ func (p *labPlan) restoreEnoughReplicas() {
 	wanted := view.Number(p.named[0].last.host.Settings, "min-replicas-to-write", 0)
 	if wanted <= int64(len(p.replicas())) {
 		p.restore(p.shardOf(p.leader))
+		p.repoint(p.replicas())
 	}
 }
 

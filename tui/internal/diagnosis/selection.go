@@ -157,6 +157,8 @@ func (k *look) counts(c Cause, f evidence.Finding) bool {
 		return false
 	case c.IsSymptom && slices.Contains(absences, c.Kind):
 		return false
+	case c.Kind == NodeDown && len(c.Nodes) == 1 && k.promoted[c.Nodes[0]] != "": // its return would cure nothing
+		return false
 	case slices.Contains(ofProcess, c.Kind) && k.view.Node(cmp.Or(c.Nodes...)).Ended():
 		return false
 	case c.Kind == ReplicaAuth && c.IsRisk && k.hasMastersPassword(cmp.Or(c.Nodes...)): // no new login shows the cure

@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -72,8 +71,7 @@ func replacedAlive(st *state.State) []match {
 	if !isDated || !isZoneKnown || !startedBy.Before(first.At) {
 		return nil
 	}
-	demoted := cmp.Or(old.Now().Run, new(state.Run)).Demoted
-	if demoted != nil && demoted.At.Before(first.At) { // sentinels also replace a master that has become a replica
+	if mayHaveBeenReplica(st, old, first) {
 		return nil
 	}
 	timeout := "down-after-milliseconds"
@@ -81,8 +79,8 @@ func replacedAlive(st *state.State) []match {
 		timeout = "cluster-node-timeout"
 	}
 	m := saying(old, timeout).about(old).at(st.LastEntry(f))
-	if demoted != nil && demoted.At.After(m.entry.At) {
-		m = m.at(demoted)
+	if run := old.Now().Run; run != nil && run.Demoted != nil && run.Demoted.At.After(m.entry.At) {
+		m = m.at(run.Demoted)
 	}
 	if st.Observed(old).WasCutOff {
 		m.lead, m.lacksWords, m.advice = say.Textf(cutOffWords.En, cutOffWords.Zh, old), true, &splitBrainAdvice
@@ -91,6 +89,19 @@ func replacedAlive(st *state.State) []match {
 		m = m.quoting(s.InfoQuotes["cmdstat_"+name])
 	}
 	return []match{m.quoting(first.Quote, s.InfoQuotes["uptime_in_seconds"])}
+}
+
+// mayHaveBeenReplica reports whether a master had been made a replica before it was suspected. Sentinels replace such a
+// node although it answers. Its failing link soon fills the part of its log that a watcher reads.
+func mayHaveBeenReplica(st *state.State, old *state.Node, suspicion *state.Entry) bool {
+	run := old.Now().Run
+	if run == nil {
+		return false
+	}
+	if run.Demoted != nil {
+		return run.Demoted.At.Before(suspicion.At)
+	}
+	return st.IsPractice && old.Role == view.Replica
 }
 
 // slowestCommand returns the command with the longest average time.
