@@ -60,6 +60,12 @@ var states = map[diagnosis.Kind]func(claim) bool{
 	},
 
 	"two-masters":   func(c claim) bool { return len(c.Cause.Nodes) == 2 && c.allNodes((*nodeTruth).isMaster) },
+	"no-master":     func(c claim) bool { return !c.some((*nodeTruth).isMaster) && c.n.Image.Master != "" },
+	"never-reached": claim.hasUnknownMaster,
+	"writable-replica": func(c claim) bool {
+		return c.someNode(func(n *nodeTruth) bool { return n.setting("replica-read-only") == "no" })
+	},
+	"keys-differ":   func(c claim) bool { return c.n.setting("replica-read-only") == "no" || c.n.hasMemoryLimit() },
 	"link-down":     func(c claim) bool { return c.n.isUnlinked() || c.isReplicaImpaired(c.n) },
 	"empty-replica": func(c claim) bool { return c.someNode((*nodeTruth).isUnlinked) },
 	"replica-auth":  func(c claim) bool { return c.someNode(c.isLockedOut) },
@@ -93,6 +99,7 @@ var pastEvents = map[diagnosis.Kind]func(claim) bool{
 	"restarted-master": claim.hasRestartedWithLess,
 	"aof-truncated":    claim.hasRestartedWithLess,
 	"emptied":          func(c claim) bool { return c.hasLostWrites(c.n.id) },
+	"flushed":          func(c claim) bool { return c.hasLostWrites(c.n.id) },
 	"stale-promotion":  func(c claim) bool { return c.wasEver(c.n.id, (*nodeTruth).isMaster) },
 	"lost-writes":      func(c claim) bool { return c.wasEver(c.n.id, (*nodeTruth).isMaster) },
 	"backlog":          func(c claim) bool { return len(c.events(c.n.id, event.FullSync)) > 0 },
@@ -107,6 +114,30 @@ var pastEvents = map[diagnosis.Kind]func(claim) bool{
 var phrases = map[*regexp.Regexp]func(c claim, groups []string) bool{
 	regexp.MustCompile(`(node-\d) is (down|stopped)[,.]`): func(c claim, g []string) bool {
 		return c.moment.Nodes[g[1]].isEnded()
+	},
+	regexp.MustCompile(`There is no master`): func(c claim, _ []string) bool { return !c.some((*nodeTruth).isMaster) },
+	regexp.MustCompile(`(?i)writes (fail|get [A-Z]+|are refused)|All shards stop`): func(c claim, _ []string) bool {
+		return c.hasFailedWrites()
+	},
+	regexp.MustCompile(`(node-\d)(?:[^.]*so it)? (refuses|rejects|holds back) writes`): func(c claim, g []string) bool {
+		return !c.keepsTakingWrites(g[1])
+	},
+	regexp.MustCompile(`(node-\d) is a replica of itself`): func(c claim, g []string) bool {
+		n := c.moment.Nodes[g[1]]
+		return c.masterOf(n) == n
+	},
+	regexp.MustCompile(`(node-\d) has been promoted, but (node-\d) still replicates .* (node-\d)`): func(
+		c claim, g []string,
+	) bool {
+		return c.moment.Nodes[g[1]].isMaster() && c.masterOf(c.moment.Nodes[g[2]]) == c.moment.Nodes[g[3]]
+	},
+	regexp.MustCompile(`(node-\d) doesn't answer, and nothing shows that another node took over`): func(
+		c claim, g []string,
+	) bool {
+		return !c.some(func(n *nodeTruth) bool { return !n.hasSlots() && c.hasLeft(n, c.moment.Nodes[g[1]]) })
+	},
+	regexp.MustCompile(`(node-\d) (kept acknowledging writes while|was replaced while)`): func(c claim, g []string) bool {
+		return slices.ContainsFunc(c.moments, func(m *moment) bool { return m.Nodes[g[1]].isMaster() && len(m.Links) > 0 })
 	},
 	regexp.MustCompile(`(node-\d) is cut off`): func(c claim, g []string) bool {
 		return c.moment.Nodes[g[1]].isUp() && len(c.Links) > 0
@@ -195,7 +226,15 @@ func (r *run) isDataGone(m *moment) bool {
 	return acked.without(running) > 0 || acked.without(r.served(m)) > 0
 }
 
+// troubleWords are the ways in which a summary can say that something is wrong.
+var troubleWords = regexp.MustCompile(`(?i)n't|\b(no|not|nothing|never|only|but|although|without|down|fewer|paused|` +
+	`holds back|refus\w+|lost|fail\w*|timed out|half moved|split brain|disagree|behind|again|erased|replaced|TILT|` +
+	`keeps|answered|more than|full resync|several times|itself|accepts writes|writable|cut short|same offset)\b`)
+
 func (c claim) phrasesHold() bool {
+	if !troubleWords.MatchString(c.Summary.En) {
+		return false
+	}
 	for pattern, holds := range phrases {
 		for _, groups := range pattern.FindAllStringSubmatch(c.Summary.En, -1) {
 			if !holds(c, groups) {
@@ -223,6 +262,46 @@ func refusedWith(prefix string) func(claim) bool {
 		last := c.lastRefusal(c.n.id, prefix)
 		return last.After(c.at) || !last.IsZero() && strings.HasPrefix(c.Summary.En, "Since it started")
 	}
+}
+
+// previous returns the last moment that is at least a second older than the claim's, or nil.
+func (c claim) previous() *moment {
+	for _, m := range slices.Backward(c.moments) {
+		if c.at.Sub(m.at) >= time.Second {
+			return m
+		}
+	}
+	return nil
+}
+
+// hasFailedWrites reports whether the load has just been refused, or has got nothing through.
+func (c claim) hasFailedWrites() bool {
+	before := c.previous()
+	return before != nil && (before.acked == c.moment.acked || c.hasRefusalSince(before.at))
+}
+
+// keepsTakingWrites reports whether a master has just got new writes, while the load has had no error.
+func (c claim) keepsTakingWrites(id string) bool {
+	before, n := c.previous(), c.moment.Nodes[id]
+	if before == nil {
+		return true // nothing shows otherwise
+	}
+	return n.isMaster() && n.inMemory().without(before.Nodes[id].inMemory()) > 0 && !c.hasFailedWrites()
+}
+
+// hasLeft reports whether a node is a master whose process has been the replica of another node.
+func (c claim) hasLeft(n, master *nodeTruth) bool {
+	hasFollowed := false
+	for _, m := range c.moments {
+		if then := m.Nodes[n.id]; m.at.Before(c.at) && !then.isMaster() {
+			hasFollowed = !then.isEnded() && then.Image.Master == master.addr && then.Image.HadLink
+		}
+	}
+	return n.isUp() && n.isMaster() && hasFollowed
+}
+
+func (c claim) hasUnknownMaster() bool {
+	return c.some(func(n *nodeTruth) bool { return n.Image.Master != "" && c.masterOf(n) == nil })
 }
 
 func (n *nodeTruth) isUnlinked() bool { return n.Image.Master != "" && !n.Image.IsLinked }

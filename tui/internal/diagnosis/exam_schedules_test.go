@@ -8,10 +8,12 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/node/freeport"
 )
 
 // schedule is a question of the exam: a topology with its settings, and lines as patient.do takes them. Between them
-// stand "wait DURATION", and "rewind", which goes back to before the last line.
+// stand "wait DURATION", and "rewind", which goes back to before the last line. A line that ends in " &" runs in the
+// background.
 type schedule struct {
 	topology string
 	lines    []string
@@ -35,12 +37,16 @@ type drawer struct {
 	masterOf           map[string]string // of each replica, at the start
 }
 
-// drawSchedule returns one to four actions at varied intervals.
-func drawSchedule(seed uint64) schedule {
+// drawSchedule returns one to four actions at varied intervals. With byHand, a quarter of them are from drawHandiwork.
+func drawSchedule(seed uint64, byHand bool) schedule {
 	d := &drawer{Rand: rand.New(rand.NewPCG(seed, 0)), masterOf: map[string]string{}}
 	d.drawTopology()
 	for range 1 + d.IntN(4) {
 		d.wait("1s", "2s", "4s", "8s", "15s")
+		if byHand && d.IntN(4) == 0 {
+			d.drawHandiwork()
+			continue
+		}
 		switch chance := d.IntN(10); {
 		case chance < 6:
 			d.drawFault()
@@ -186,6 +192,32 @@ func (d *drawer) drawMistake() {
 		mistakes = append(mistakes, replica+"> REPLICAOF NO ONE")
 	}
 	d.add("%s", d.pick(mistakes...))
+}
+
+// drawHandiwork does what people do to the roles and the processes of their nodes.
+func (d *drawer) drawHandiwork() {
+	node, replica := d.server(), d.replicaOf("node-1")
+	pause := d.pick("1s", "3s", "12s")
+	shutdown := node + "> SHUTDOWN NOSAVE"
+	work := []string{shutdown, shutdown + " | wait " + pause + " | restart " + node}
+	promotion := "REPLICAOF NO ONE"
+	if d.kind == "cluster" {
+		promotion = "CLUSTER FAILOVER " + d.pick("FORCE", "TAKEOVER")
+		victim := d.pick("node-1", "node-2")
+		kill := "reshard 1000 node-1 node-2 over 4s & | wait 2s | kill " + victim
+		work = append(work, kill, kill+" | wait "+pause+" | restart "+victim)
+	} else {
+		work = append(work, fmt.Sprintf("%s> REPLICAOF {host:%[1]s} {port:%[1]s}", node),
+			node+"> REPLICAOF 127.0.0.1 "+freeport.Unused(1))
+	}
+	if replica != "node-1" {
+		work = append(work, fmt.Sprintf("%s node-1 | wait %s | %s> %s", d.pick("kill", "kill", "pause"), pause, replica,
+			promotion))
+	}
+	if replica != "node-1" && d.kind != "cluster" {
+		work = append(work, replica+"> CONFIG SET replica-read-only no | "+replica+"> SET own 1")
+	}
+	d.add("%s", d.pick(work...))
 }
 
 func (d *drawer) drawHealthyWork() {

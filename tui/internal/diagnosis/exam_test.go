@@ -5,9 +5,11 @@ import (
 	"flag"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -21,6 +23,7 @@ import (
 var (
 	examSeeds    = flag.String("seeds", "", "the exam's seeds, as FIRST-LAST")
 	examSchedule = flag.String("schedule", "", "a schedule for the exam, in place of seeds")
+	examBasic    = flag.Bool("basic", false, "draw only faults, wrong settings and healthy work, as earlier exams did")
 	examTrace    = flag.Bool("trace", false, "log each change of the exam's findings, and the events before a false one")
 )
 
@@ -34,22 +37,6 @@ const (
 	momentPeriod = 3 * time.Second
 )
 
-// score counts the results of the exam.
-type score struct {
-	findings, falseFindings  int
-	unjudged                 map[diagnosis.Kind]int
-	repairs, cures, harmful  int
-	tabCures                 int // harmless cures on tab
-	outages, outagesWithName int
-	withoutStep              int
-}
-
-func (s score) String() string {
-	return fmt.Sprintf("%d findings: %d false, %d without a next step, unjudged %v; %d repairs: %d cure, %d do "+
-		"unannounced harm, %d harmless cures on tab; %d outages: %d have a finding", s.findings, s.falseFindings,
-		s.withoutStep, s.unjudged, s.repairs, s.cures, s.harmful, s.tabCures, s.outages, s.outagesWithName)
-}
-
 // run is one play of a schedule in a playground, with a diagnosis each second.
 type run struct {
 	patient
@@ -57,13 +44,21 @@ type run struct {
 	causes []diagnosis.Cause
 	see    func() // is called after each diagnosis
 
+	distort    distortion     // nil for the product's own advice
+	background sync.WaitGroup // the lines that end in " &"
+
 	ackedBeforeLine int
 }
 
 // playSchedule calls then after the last line.
-func playSchedule(t *testing.T, s schedule, see func(*run), then func(*run)) {
-	inproc.Repeat(t, 1, func(t *testing.T, b *inproc.Backend) {
+func (e *exam) playSchedule(see func(*run), then func(*run)) {
+	s := e.schedule
+	inproc.Repeat(e.T, 1, func(t *testing.T, b *inproc.Backend) {
 		r := &run{patient: start(t, playground(t, s.topology), b)}
+		if e.newDistortion != nil {
+			r.distort = e.newDistortion()
+		}
+		t.Cleanup(r.background.Wait)
 		r.see = func() { see(r) }
 		r.truth.follow(r.Lab())
 		for _, line := range append([]string{"wait 1s"}, s.lines...) {
@@ -86,7 +81,10 @@ func (r *run) enter(cmd kit.Cmd) {
 	defer cancel()
 	r.truth.record(r.patient)
 	line := r.Expand(cmd.Line)
-	if cmd.Node == kit.LabNode {
+	if line, isSlow := strings.CutSuffix(line, " &"); isSlow {
+		p := r.patient // a rewind replaces it
+		r.background.Go(func() { _, _ = p.RunLabCommand(p.t.Context(), line) })
+	} else if cmd.Node == kit.LabNode {
 		_, _ = r.RunLabCommand(ctx, line)
 	} else {
 		r.SaveCheckpoint()
@@ -124,7 +122,11 @@ func (r *run) pass(d time.Duration) {
 			r.truth.record(r.patient)
 		}
 		before := describe(r.causes)
-		if r.causes = r.diagnose(r.t.Context()); *examTrace && describe(r.causes) != before {
+		r.causes = r.diagnose(r.t.Context())
+		if r.distort != nil {
+			r.causes = r.distort(r.causes)
+		}
+		if *examTrace && describe(r.causes) != before {
 			r.t.Log(time.Now().Format(time.TimeOnly), describe(r.causes))
 		}
 		r.see()
@@ -140,6 +142,8 @@ type exam struct {
 	*score
 	schedule schedule
 
+	newDistortion func() distortion // of a broken adviser, whose rejections don't fail the test
+
 	judged      map[string]bool // whether each finding has been true so far
 	offers      []string
 	control     writeSet // what the run without a repair has anywhere at its end
@@ -147,18 +151,29 @@ type exam struct {
 	isExplained bool // that outage
 }
 
+func (e *exam) reject(why rejection, detail string, c diagnosis.Cause) {
+	e.Helper()
+	e.rejected[why]++
+	e.Logf("%s %s:%s", why, detail, describe([]diagnosis.Cause{c}))
+	if e.newDistortion == nil {
+		e.Fail()
+	}
+}
+
 func (e *exam) take() {
 	e.Log(e.schedule)
-	playSchedule(e.T, e.schedule, e.watch, func(r *run) {
+	e.judged = map[string]bool{}
+	e.playSchedule(e.watch, func(r *run) {
 		r.see = func() { e.watch(r); e.noteOffers(r) }
 		r.pass(offerTime)
 		r.see = func() { e.watch(r) }
 		r.pass(cureTime)
 		e.control = r.truth.record(r.patient).anywhere()
 		e.endOutage(r)
+		e.countLastingOutage(r)
 	})
 	for _, name := range e.offers {
-		playSchedule(e.T, e.schedule, func(*run) {}, func(r *run) { e.playRepair(r, name) })
+		e.playSchedule(func(*run) {}, func(r *run) { e.playRepair(r, name) })
 	}
 }
 
@@ -189,14 +204,30 @@ func (e *exam) endOutage(r *run) {
 	e.isInOutage, e.isExplained = false, false
 }
 
+// countLastingOutage wants a repair for an outage that doesn't end by itself. No repair helps a client that knows only
+// a former master.
+func (e *exam) countLastingOutage(r *run) {
+	m := r.truth.record(r.patient)
+	knowsOneAddress := !m.some((*nodeTruth).isSentinel) && !m.some((*nodeTruth).hasSlots)
+	isLeftBehind := knowsOneAddress && !m.Nodes["node-1"].isMaster() && m.some((*nodeTruth).isMaster)
+	if r.Lab().WriteLoad().Without < offerTime+cureTime-longOutage || isLeftBehind {
+		return
+	}
+	e.lastingOutages++
+	if len(e.offers) > 0 || slices.ContainsFunc(r.causes, func(c diagnosis.Cause) bool { return c.Next.IsRepair() }) {
+		e.lastingWithRepair++
+	} else {
+		e.Logf("NO REPAIR:%s", describe(r.causes))
+	}
+}
+
 func (e *exam) judge(r *run, c diagnosis.Cause) {
 	wasTrue, isKnown := e.judged[nameOf(c)]
 	if !isKnown {
 		e.findings++
 		e.judged[nameOf(c)], wasTrue = true, true
 		if len(c.Next.Lines) == 0 {
-			e.withoutStep++
-			e.Errorf("NO STEP:%s", describe([]diagnosis.Cause{c}))
+			e.reject(noStep, "", c)
 		}
 	}
 	isTrue, isJudged := r.isTrue(c, !isKnown)
@@ -205,9 +236,8 @@ func (e *exam) judge(r *run, c diagnosis.Cause) {
 		e.Logf("UNJUDGED %s: %s", c.Kind, c.Summary.En)
 	}
 	if isJudged && !isTrue && wasTrue {
-		e.falseFindings++
 		e.judged[nameOf(c)] = false
-		e.Errorf("FALSE at %s:%s", time.Now().Format(time.TimeOnly), describe([]diagnosis.Cause{c}))
+		e.reject(falseFinding, "at "+time.Now().Format(time.TimeOnly), c)
 		for _, event := range r.Lab().Events() {
 			if *examTrace {
 				e.Log(event.At.Format("15:04:05.000"), event.Node, event.Text)
@@ -263,10 +293,15 @@ func (e *exam) playRepair(r *run, name string) {
 
 	kept := before.anywhere()
 	maps.DeleteFunc(kept, func(w string, _ bool) bool { return !e.control[w] })
-	lost := kept.without(after.anywhere())
-	doomed := r.truth.ackedBetween(before.acked, after.acked).without(r.served(after))
-	uncounted := lost - next.LostWrites
-	isHarmful := lost > 0 || doomed > 0 && !r.wasLosingWrites(before)
+	lost, doomed := kept.except(after.anywhere()), writeSet{}
+	if !r.wasLosingWrites(before) {
+		doomed = r.truth.ackedBetween(before.acked, after.acked).except(r.served(after))
+	}
+	uncounted := len(lost) - next.LostWrites
+	isHarmful := len(lost)+len(doomed) > 0
+	unnamed := slices.DeleteFunc(r.victims(before, lost, doomed), func(id string) bool {
+		return slices.Contains(nodeNames.FindAllString(next.Cost.En, -1), id)
+	})
 	isCured := !slices.ContainsFunc(r.causes, func(o diagnosis.Cause) bool { return nameOf(o) == nameOf(c) })
 	e.repairs++
 	if isCured {
@@ -278,15 +313,29 @@ func (e *exam) playRepair(r *run, name string) {
 		e.tabCures++
 	}
 	switch {
-	case isHarmful && (!next.HasCost() || isOnTab):
-		e.harmful++
-		e.Errorf("HARM: %d writes lost, and %d new ones:%s", lost, doomed, describe([]diagnosis.Cause{c}))
+	case isHarmful && (!next.HasCost() || isOnTab || len(unnamed) > 0):
+		e.reject(harm, fmt.Sprintf("on %v, %d writes lost and %d new ones", unnamed, len(lost), len(doomed)), c)
 	case next.LostWrites > 0 && (uncounted < 0 || uncounted > r.truth.ackedWithin(countingTime, before)):
-		e.falseFindings++
-		e.Errorf("FALSE COST: %d writes lost:%s", lost, describe([]diagnosis.Cause{c}))
+		e.reject(falseCost, fmt.Sprintf("for %d writes lost", len(lost)), c)
 	case next.HasCost() && !isHarmful:
+		e.needlessWarnings++
 		e.Logf("CAUTIOUS:%s", describe([]diagnosis.Cause{c}))
 	}
+}
+
+var nodeNames = regexp.MustCompile(`\b(node|sentinel)-\d+`)
+
+// victims returns the nodes that a warning must name: those that had a lost write before the repair, and the masters
+// that accepted a doomed one after it.
+func (r *run) victims(before *moment, lost, doomed writeSet) (ids []string) {
+	for id, n := range before.Nodes {
+		tookDoomed := func(m *moment) bool { return m.Nodes[id].isMaster() && m.Nodes[id].inMemory().overlaps(doomed) }
+		if n.anywhere().overlaps(lost) || slices.ContainsFunc(r.truth.moments, tookDoomed) {
+			ids = append(ids, id)
+		}
+	}
+	slices.Sort(ids)
+	return ids
 }
 
 // served returns what the masters have that count at the end. It has all writes if some master is unknown.
@@ -320,6 +369,8 @@ var pastFaults = []string{
 	"sentinel down-after-milliseconds=30000 | isolate node-1 | wait 4s | node-1> CLIENT PAUSE 600000 WRITE",
 	"cluster cluster-node-timeout=5000 | pause node-1 | wait 15s | " +
 		"partition node-1,client node-2,node-3,node-4,node-5,node-6",
+	"sentinel down-after-milliseconds=1500 | wait 2s | node-1> REPLICAOF {host:node-1} {port:node-1} | wait 20s",
+	"one-to-many min-replicas-to-write=1 | wait 2s | kill node-1 | wait 3s | node-2> REPLICAOF NO ONE",
 }
 
 // TestExamOfAReaddedReplica needs real Redis, since our node doesn't log how many keys it has loaded.
@@ -359,7 +410,7 @@ func examSchedules(t *testing.T) (names []string, schedules []schedule) {
 		t.Fatalf("-seeds %s: %v", *examSeeds, err)
 	}
 	for seed := firstSeed; seed <= lastSeed; seed++ {
-		names, schedules = append(names, strconv.Itoa(seed)), append(schedules, drawSchedule(uint64(seed)))
+		names, schedules = append(names, strconv.Itoa(seed)), append(schedules, drawSchedule(uint64(seed), !*examBasic))
 	}
 	return names, schedules
 }
@@ -367,21 +418,14 @@ func examSchedules(t *testing.T) (names []string, schedules []schedule) {
 // TestExam plays generated schedules, and compares the findings and repairs with what really happened.
 func TestExam(t *testing.T) {
 	testset.All.Only(t)
-	total := score{unjudged: map[diagnosis.Kind]int{}}
+	total := newScore()
 	names, schedules := examSchedules(t)
 	for i, s := range schedules {
-		t.Run(names[i], func(t *testing.T) { (&exam{T: t, score: &total, schedule: s, judged: map[string]bool{}}).take() })
+		t.Run(names[i], func(t *testing.T) { (&exam{T: t, score: total, schedule: s}).take() })
 	}
 	t.Log(total)
-	unjudged := 0
-	for _, count := range total.unjudged {
-		unjudged += count
-	}
-	const percent = 95
-	isEnough := func(some, all int) bool { return 100*some >= percent*all }
-	if !isEnough(total.findings-unjudged, total.findings) || !isEnough(total.cures, total.repairs) ||
-		!isEnough(total.outagesWithName, total.outages) {
-		t.Errorf("want %d %% of the findings judged, of the repairs to cure, and of the outages with a finding", percent)
+	if reasons := total.failures(); len(reasons) > 0 {
+		t.Errorf("the advice fails the exam: %q", reasons)
 	}
 }
 

@@ -33,6 +33,15 @@ func (s writeSet) without(other writeSet) (count int) {
 	return count
 }
 
+// except returns the writes that another set lacks.
+func (s writeSet) except(other writeSet) writeSet {
+	rest := maps.Clone(s)
+	maps.DeleteFunc(rest, func(w string, _ bool) bool { return other[w] })
+	return rest
+}
+
+func (s writeSet) overlaps(other writeSet) bool { return other.without(s) < len(other) }
+
 // nodeTruth is a node's part of a checkpoint.
 type nodeTruth struct {
 	State        lab.NodeState
@@ -136,6 +145,13 @@ func (h *truth) lastRefusal(node, prefix string) time.Time {
 	return cmp.Or(h.refusal[node+" "+prefix], h.refusal["FailoverClient "+prefix]) // that client names no node
 }
 
+// hasRefusalSince reports whether the load has got any error since some time.
+func (h *truth) hasRefusalSince(since time.Time) bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return slices.ContainsFunc(slices.Collect(maps.Values(h.refusal)), since.Before)
+}
+
 // record adds the present moment, and returns it. It returns the one before if a node is too busy for a checkpoint.
 func (h *truth) record(p patient) *moment {
 	file := struct{ State *moment }{&moment{at: h.lab.Clock().Now(), acked: h.ackedCount()}}
@@ -224,12 +240,18 @@ func (s writeSet) addSnapshot(data []byte) {
 	}})
 }
 
-var loggedWrite = regexp.MustCompile(`(?i)\n(rpush|set)\r\n\$\d+\r\n(\S+)\r\n\$\d+\r\n(\S+)\r`)
+var (
+	loggedWrite = regexp.MustCompile(`(?i)\n(rpush|set)\r\n\$\d+\r\n(\S+)\r\n\$\d+\r\n(\S+)\r`)
+	loggedFlush = regexp.MustCompile(`(?i)\nflush(all|db)\r\n`)
+)
 
 // anywhere returns what the node has in memory or on its disk.
 func (n *nodeTruth) anywhere() writeSet {
 	all := maps.Clone(n.inMemory())
 	for name, data := range n.Files {
+		if flushes := loggedFlush.FindAllIndex(data, -1); len(flushes) > 0 { // a start would erase what comes before
+			data = data[flushes[len(flushes)-1][0]:]
+		}
 		if strings.HasSuffix(name, ".rdb") {
 			all.addSnapshot(data)
 		}

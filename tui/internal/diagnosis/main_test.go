@@ -63,6 +63,9 @@ func (p patient) diagnose(ctx context.Context) []diagnosis.Cause {
 				p.t.Errorf("%s has the summary %q", c.Kind, text)
 			}
 		}
+		if hint := c.Next.Hint; productionAdvice.MatchString(hint.En) || strings.Contains(hint.En+hint.Zh, "{") {
+			p.t.Errorf("%s has the hint %q", c.Kind, hint.En)
+		}
 		if i == 0 && c.IsSymptom {
 			p.t.Errorf("the first cause is a symptom: %s", describe(causes))
 		}
