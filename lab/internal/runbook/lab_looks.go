@@ -37,7 +37,6 @@ var (
 // advisedLooks have the commands that go with the rules' advice.
 var advisedLooks = map[string][]kinds.Kind{
 	"ACL LIST":                              {kinds.MissingPermission, kinds.UsersDiffer},
-	"CLUSTER NODES":                         {kinds.Stranger, kinds.Handshake},
 	"CONFIG GET appendfsync":                {kinds.AOFTruncated},
 	"CONFIG GET client-output-buffer-limit": {kinds.SlowClient, kinds.ClientDropped, kinds.ClientBuffers},
 	"CONFIG GET maxmemory*":                 {kinds.Evictions, kinds.KeysDiffer},
@@ -97,6 +96,9 @@ var looks = []look{
 			En: "Remove the cause that the log names, and restart the node.", Zh: "请排除日志指出的原因，再重启节点。"}},
 	{problems: []kinds.Kind{kinds.BadConfig}, command: readConfig, hint: say.Text{
 		En: "Correct that line in the file, and restart the node.", Zh: "请改正配置里的这一行，再重启节点。"}},
+	{problems: []kinds.Kind{kinds.Stranger, kinds.Handshake}, command: "CLUSTER NODES", hint: say.Text{
+		En: "Join {node} with `CLUSTER MEET`, and have the others drop an old ID with `CLUSTER FORGET`.",
+		Zh: "请用 `CLUSTER MEET` 让 {node} 加入，并在其他节点上用 `CLUSTER FORGET` 移除旧的 ID。"}},
 	{problems: []kinds.Kind{kinds.UnassignedSlots}, command: "CLUSTER NODES", hint: say.Text{
 		En: "Give the slots back to the master that had them, with `CLUSTER ADDSLOTS`.",
 		Zh: "请用 `CLUSTER ADDSLOTS` 把这些槽还给原来的主节点。"}},

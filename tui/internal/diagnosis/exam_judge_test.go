@@ -65,7 +65,9 @@ var states = map[diagnosis.Kind]func(claim) bool{
 	"writable-replica": func(c claim) bool {
 		return c.someNode(func(n *nodeTruth) bool { return n.setting("replica-read-only") == "no" })
 	},
-	"keys-differ":   func(c claim) bool { return c.n.setting("replica-read-only") == "no" || c.n.hasMemoryLimit() },
+	"keys-differ": func(c claim) bool {
+		return c.someNode(func(n *nodeTruth) bool { return n.setting("replica-read-only") == "no" || n.hasMemoryLimit() })
+	},
 	"link-down":     func(c claim) bool { return c.n.isUnlinked() || c.isReplicaImpaired(c.n) },
 	"empty-replica": func(c claim) bool { return c.someNode((*nodeTruth).isUnlinked) },
 	"replica-auth":  func(c claim) bool { return c.someNode(c.isLockedOut) },
@@ -223,7 +225,7 @@ func (r *run) isDataGone(m *moment) bool {
 	for _, n := range m.Nodes {
 		maps.Copy(running, n.inMemory())
 	}
-	return acked.without(running) > 0 || acked.without(r.served(m)) > 0
+	return acked.without(running)+r.truth.typed.without(running) > 0 || acked.without(r.served(m)) > 0
 }
 
 // troubleWords are the ways in which a summary can say that something is wrong.
@@ -480,7 +482,9 @@ func (c claim) hasLostWrites(id string) bool {
 
 // hasStoppedAhead reports whether the main node was stopped, and has had a replica that it couldn't reach.
 func (c claim) hasStoppedAhead() bool {
-	return len(c.events(c.n.id, lab.EventStopped)) > 0 && slices.ContainsFunc(c.moments, func(m *moment) bool {
+	wasShutDown := slices.ContainsFunc(c.moments, func(m *moment) bool { return m.holdsWrites[c.n.id] }) && c.n.isEnded()
+	wasStopped := wasShutDown || len(c.events(c.n.id, lab.EventStopped)) > 0
+	return wasStopped && slices.ContainsFunc(c.moments, func(m *moment) bool {
 		return m.some(func(r *nodeTruth) bool { return r.Image.Master == c.n.addr && m.isImpaired(r, m.Nodes[c.n.id]) })
 	})
 }

@@ -371,6 +371,7 @@ var pastFaults = []string{
 		"partition node-1,client node-2,node-3,node-4,node-5,node-6",
 	"sentinel down-after-milliseconds=1500 | wait 2s | node-1> REPLICAOF {host:node-1} {port:node-1} | wait 20s",
 	"one-to-many min-replicas-to-write=1 | wait 2s | kill node-1 | wait 3s | node-2> REPLICAOF NO ONE",
+	"single | wait 2s | node-1> REPLICAOF {host:node-1} {port:node-1} | wait 5s | stop node-1 | restart node-1",
 }
 
 // TestExamOfAReaddedReplica needs real Redis, since our node doesn't log how many keys it has loaded.

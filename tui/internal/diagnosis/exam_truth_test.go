@@ -70,7 +70,7 @@ type moment struct {
 
 	at          time.Time
 	acked       int             // how many writes had been acknowledged
-	holdsWrites map[string]bool // the nodes that have got CLIENT PAUSE
+	holdsWrites map[string]bool // the nodes that have got CLIENT PAUSE or SHUTDOWN
 }
 
 // truth is the history of one lab.
@@ -78,6 +78,7 @@ type truth struct {
 	lab     *lab.Lab
 	moments []*moment
 	pauses  map[string]bool // see moment.holdsWrites
+	typed   writeSet        // the keys that the schedule has set, and that were acknowledged
 
 	mu      sync.Mutex
 	acked   []string
@@ -86,6 +87,7 @@ type truth struct {
 
 func (h *truth) follow(l *lab.Lab) {
 	h.lab, h.moments, h.refusal, h.pauses = l, nil, map[string]time.Time{}, map[string]bool{}
+	h.typed = writeSet{}
 	l.WatchLoadCalls(func(node string, cmd redis.Cmder, err error) {
 		h.mu.Lock()
 		defer h.mu.Unlock()
@@ -98,9 +100,14 @@ func (h *truth) follow(l *lab.Lab) {
 	})
 }
 
-// noteCommand follows the pauses of clients, which no checkpoint has. A command that timed out may arrive later.
+// noteCommand follows typed writes, and the pauses of clients, which no checkpoint has. A command that timed out may
+// arrive later.
 func (h *truth) noteCommand(node, line string, err error) {
-	if strings.HasPrefix(line, "CLIENT PAUSE") || line == "CLIENT UNPAUSE" && err == nil {
+	if words := strings.Fields(line); words[0] == "SET" && err == nil {
+		h.typed[words[1]] = true
+	}
+	isPause := strings.HasPrefix(line, "CLIENT PAUSE") || strings.HasPrefix(line, "SHUTDOWN") // it waits for replicas
+	if isPause || line == "CLIENT UNPAUSE" && err == nil {
 		h.pauses[node] = line != "CLIENT UNPAUSE"
 	}
 }

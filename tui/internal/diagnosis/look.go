@@ -175,6 +175,9 @@ func (h *nodeHistory) take(n lab.NodeView, t lab.Transcript, now time.Time) evid
 		h.memberID = n.Cluster.MyID
 	}
 	h.repliedAt, h.role, h.master, h.replID = now, n.Role, n.MasterID, n.ReplID
+	if n.MasterID == n.ID { // a restart that ends this forgets no master
+		h.master = ""
+	}
 	if n.Role == lab.Replica {
 		h.formerMaster = ""
 	}

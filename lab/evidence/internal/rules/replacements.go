@@ -71,7 +71,7 @@ func replacedAlive(st *state.State) []match {
 	if !isDated || !isZoneKnown || !startedBy.Before(first.At) {
 		return nil
 	}
-	if mayHaveBeenReplica(st, old, first) {
+	if !f.IsCluster && mayHaveBeenReplica(st, old, first) {
 		return nil
 	}
 	timeout := "down-after-milliseconds"

@@ -377,7 +377,7 @@ func rivalOf(st *state.State, n *state.Node) (keep *state.Node) {
 	if keep != nil && st.IsNamedMaster(n) && !st.IsNamedMaster(keep) { // the other one is the rival
 		return nil
 	}
-	if keep == nil || keep.Role != view.Master || keep.Now().Reply == nil {
+	if keep == nil || keep == n || keep.Role != view.Master || keep.Now().Reply == nil {
 		return nil
 	}
 	continued := s.Reply.Info["master_replid2"]
