@@ -34,6 +34,7 @@ type nodeHistory struct {
 	firstBind    string   // its directive bind at its first reply
 	memberID     string   // its last ID in a cluster with other nodes
 	role         lab.Role // by its last reply
+	wasOnlySlow  bool     // the last faults on its links were not cuts
 	replID       string   // by its last reply
 	master       string   // the ID of the node that it last followed; "" for a master
 	formerMaster string   // that of the process before, unless the present one has been a replica too
@@ -83,9 +84,11 @@ func (d *Diagnoser) look(ctx context.Context, l *lab.Lab) *look {
 		if node == nil || isAside(n, t, named) && !isListed(k.view, h.memberID) {
 			continue
 		}
+		h.noteFaults(k.view, n.ID)
 		k.promoted[n.ID] = h.promotedInPlaceOf(k.view, n)
 		o := evidence.Observation{Addr: n.Addr, Name: n.ID, FormerAddrs: n.FormerAddrs.All(), Role: cmp.Or(h.role, n.Role),
-			IsSuspended: n.State == lab.StatePaused, WasCutOff: cutOff[n.ID], IsReplaced: k.promoted[n.ID] != ""}
+			IsSuspended: n.State == lab.StatePaused, IsReplaced: k.promoted[n.ID] != "",
+			WasCutOff: cutOff[n.ID] && !h.wasOnlySlow}
 		switch {
 		case n.Ended(), !hasAnswered, errors.Is(t.Err, os.ErrDeadlineExceeded):
 			o.IsSilent = !n.Ended()

@@ -1,7 +1,10 @@
 package diagnosis
 
 import (
+	"slices"
+
 	"redislab/lab"
+	"redislab/lab/netfault/rule"
 	"redislab/lab/view"
 	"redislab/node/event"
 )
@@ -22,6 +25,14 @@ func cutOffMasters(events []lab.Event, v lab.View) map[string]bool {
 		}
 	}
 	return cutOff
+}
+
+// noteFaults tells a slow network from a partition, which the events don't do.
+func (h *nodeHistory) noteFaults(v lab.View, id string) {
+	faults := slices.DeleteFunc(slices.Clone(v.Faults), func(f lab.Fault) bool { return f.From != id && f.To != id })
+	if len(faults) > 0 {
+		h.wasOnlySlow = !slices.ContainsFunc(faults, func(f lab.Fault) bool { return f.Kind == rule.Cut })
+	}
 }
 
 // promotedInPlaceOf returns the node that somebody has promoted in place of a master that doesn't answer, or "".

@@ -168,7 +168,8 @@ func failedOver(g *group) claim {
 	c := claim{at: p.at, assertions: []assertion{infoHas(p.heir, "role:master")}}
 	switch took := p.at.Sub(p.downAt).Round(time.Second); {
 	case !p.downAt.IsZero():
-		c.seen = say.Textf("%s replaced %s about %v after it stopped answering", "%[2]s 停止响应约 %[3]v 后，%[1]s 接替了它", p.heir.addr, p.old.addr, took)
+		c.seen = say.Textf("%s replaced %s about %v after it stopped answering", "%[2]s 停止响应约 %[3]v 后，%[1]s 接替了它",
+			p.heir.addr, p.old.addr, took)
 	case p.wasDown:
 		c.seen = say.Textf("%s replaced %s, which was down before watch began", "%s 接替了 %s，后者在开始观察之前就已下线", p.heir.addr, p.old.addr)
 	default:
