@@ -52,6 +52,7 @@ func (p patient) neverSays(lines string, unwanted ...string) {
 }
 
 func TestSuggestedPromotionByHand(t *testing.T) {
+	testset.All.Only(t)
 	const promotion = "kill node-1 | wait 5s | node-2> REPLICAOF NO ONE | wait 5s"
 	var setting string
 	inPlayground(t, "one-to-many", func(p patient) {
@@ -118,11 +119,12 @@ func TestSuggestedRestartOfASingleNode(t *testing.T) {
 }
 
 func TestAReplicaOfItselfIsPointedAtTheMaster(t *testing.T) {
-	for _, c := range testset.Variants(1, []struct{ topology, node, wait string }{
+	testset.All.Only(t)
+	for _, c := range []struct{ topology, node, wait string }{
 		{"one-to-many", "node-2", "5s"},
 		{sentinels, "node-2", "5s"},
 		{sentinels, "node-1", "45s"}, // until the sentinels have replaced it
-	}) {
+	} {
 		inPlayground(t, c.topology, func(p patient) {
 			p.play(c.node + "> REPLICAOF {host:" + c.node + "} {port:" + c.node + "} | wait " + c.wait)
 			p.neverSays("wait 3s", "There is no master", "kept running")
