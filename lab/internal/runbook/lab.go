@@ -42,6 +42,8 @@ type sighting struct {
 	dataOffset int64
 	wroteAt    time.Time // when it last took a write as a master
 
+	wasWritable bool // it has had replica-read-only no
+
 	hasEnded bool // that process, so the node has only its files
 	ending   holdings.Ending
 	files    holdings.CachedReader
@@ -127,6 +129,7 @@ func (l *Lab) SeeHost(id string, h Host) {
 		h.Replied, h.Settings = s.host.Replied, s.host.Settings
 	}
 	s.host, s.loads = h, nil
+	s.wasWritable = s.wasWritable || h.Settings["replica-read-only"] == "no"
 	if s.hasEnded && h.Folder != nil {
 		s.loads = s.files.Read(h.Folder, holdings.LayoutOf(h.NextSetting))
 	}

@@ -31,6 +31,16 @@ func (s *scene) copyAsSeenBy(m, other *member) holdings.Copy {
 	isSilentMaster := other.IsMaster && !other.answers()
 	isImpaired := len(s.faultsBetween(m, other)) > 0
 	c.MayHaveMore = isSilentMaster && isImpaired && m.Offset <= other.Offset
-	c.IsWritable = !other.IsMaster && !other.now.ClusterMode && other.setting("replica-read-only") == "no"
+	c.IsWritable = other.mayHaveOwnWrites(m)
 	return c
+}
+
+// mayHaveOwnWrites reports whether clients may have written to a replica. Such writes outlast the setting that allowed
+// them, and a frozen node doesn't tell its settings. Then it counts that the replica has more keys than another member.
+func (m *member) mayHaveOwnWrites(other *member) bool {
+	if m.IsMaster || m.now.ClusterMode {
+		return false
+	}
+	mayHaveBeenWritable := m.last.wasWritable || m.last.host.Settings == nil
+	return m.setting("replica-read-only") == "no" || (mayHaveBeenWritable && m.Keys > other.Keys)
 }

@@ -77,7 +77,10 @@ func (s *scene) shardOf(leader *member) []*member {
 // masterOf returns the node that a member replicates, or will replicate once it has started. It may be nil.
 func (s *scene) masterOf(m *member) *member {
 	addr := m.last.host.StartsAsReplicaOf
+	isUnseenReplica := m.last.RunID == "" && !m.IsMaster && m.isServer() // as after a rewind
 	switch {
+	case isUnseenReplica && m.now.State == view.StatePaused && !m.hasFailover():
+		return cmp.Or(s.member(m.now.MasterID), cmp.Or(pick(s.members, func(o *member) bool { return o.IsMaster })...))
 	case !m.last.hasEnded || m.now.ClusterMode:
 		return s.member(m.last.MasterID)
 	case addr == "":

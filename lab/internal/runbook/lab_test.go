@@ -72,6 +72,11 @@ func TestAdviceInALab(t *testing.T) {
 			p.freezeReplica()
 			p.change(func() { p.m.RunID, p.m.ReplID, p.m.Keys = "2", "b", 9 })
 		}, kinds.Suspended, "r", "resume r: may lose data that only r has"},
+		"a frozen replica has a key of its own": {func(p *pair) {
+			p.change(func() { p.r.Keys++ })
+			p.freezeReplica()
+			p.write()
+		}, kinds.Suspended, "r", "resume r: may lose data that only r has"},
 		"a master without files":      {(*pair).killMaster, kinds.MasterDown, "m", "REPLICAOF NO ONE r"},
 		"a master with all its files": {func(p *pair) { p.useAOF(); p.killMaster() }, kinds.MasterDown, "m", "start m"},
 		"its file says appendonly no": {func(p *pair) { p.useAOF(); p.host.LoadsAOF = false; p.killMaster() },

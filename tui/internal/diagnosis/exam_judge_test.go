@@ -66,7 +66,7 @@ var states = map[diagnosis.Kind]func(claim) bool{
 		return c.someNode(func(n *nodeTruth) bool { return n.setting("replica-read-only") == "no" })
 	},
 	"keys-differ": func(c claim) bool {
-		return c.someNode(func(n *nodeTruth) bool { return n.setting("replica-read-only") == "no" || n.hasMemoryLimit() })
+		return c.someNode(func(n *nodeTruth) bool { return n.inMemory().overlaps(c.typed) || n.hasMemoryLimit() })
 	},
 	"link-down":     func(c claim) bool { return c.n.isUnlinked() || c.isReplicaImpaired(c.n) },
 	"empty-replica": func(c claim) bool { return c.someNode((*nodeTruth).isUnlinked) },

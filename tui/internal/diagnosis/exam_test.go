@@ -372,6 +372,8 @@ var pastFaults = []string{
 	"sentinel down-after-milliseconds=1500 | wait 2s | node-1> REPLICAOF {host:node-1} {port:node-1} | wait 20s",
 	"one-to-many min-replicas-to-write=1 | wait 2s | kill node-1 | wait 3s | node-2> REPLICAOF NO ONE",
 	"single | wait 2s | node-1> REPLICAOF {host:node-1} {port:node-1} | wait 5s | stop node-1 | restart node-1",
+	"one-to-one repl-timeout=8 repl-ping-replica-period=2 | wait 2s | node-2> CONFIG SET replica-read-only no | " +
+		"node-2> SET own 1 | wait 5s | pause node-2 | wait 15s | isolate node-2 | wait 2s | rewind",
 }
 
 // TestExamOfAReaddedReplica needs real Redis, since our node doesn't log how many keys it has loaded.

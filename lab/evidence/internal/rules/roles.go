@@ -309,11 +309,13 @@ var ownReplicaWords = say.Text{
 }
 
 // hasMasterElsewhere reports whether a master has replied that a replica outside its tree belongs to: they share a
-// replication history, or the replica's sentinels name it. A learner's nodes all belong together.
+// replication history, or the replica's sentinels name it. A learner's nodes all belong together, and
+// a frozen master counts too.
 func hasMasterElsewhere(st *state.State, replica *state.Node) bool {
 	return slices.ContainsFunc(st.Members(), func(o *state.Node) bool {
 		if !repliedAsMaster(st, o) {
-			return false
+			isFrozen := st.Observed(o).IsSuspended || st.Observed(o).IsSilent
+			return isFrozen && st.Observed(o).Role == view.Master
 		}
 		isNamed := slices.ContainsFunc(replica.Sentinels, func(w *state.Watch) bool { return w.Master == o })
 		return st.IsPractice || isNamed || sharesHistory(o, replica)
