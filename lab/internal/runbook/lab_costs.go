@@ -198,7 +198,7 @@ func (f *forecast) mayDoomWrites(m *member) bool {
 		return staysCutOff || !m.isLeader() || f.mayBeReplaced(m)
 	}
 	isBackForClients := f.changed[m] && (!m.answers() || f.isCutFromClients(m))
-	isUnaware := staysCutOff || !m.isLeader() && f.isStillAnnounced(m)
+	isUnaware := staysCutOff || (!m.isLeader() && f.mayStillBeUsed(m))
 	return isBackForClients && (isUnaware || f.suspicionOf(m).Replacing())
 }
 
@@ -207,6 +207,13 @@ func (s *scene) isCutOff(master *member) bool {
 	others := pick(s.votersOf(master), func(m *member) bool { return m != master })
 	cut := pick(others, func(m *member) bool { return s.isCutFrom(master, m) })
 	return len(cut) > 0 && 2*len(cut) >= len(others)
+}
+
+// mayStillBeUsed reports whether clients may go back to a replaced master. A client of sentinels whose writes still
+// fail may have connections to it.
+func (s *scene) mayStillBeUsed(old *member) bool {
+	isFailing := slices.ContainsFunc(s.view.Loads, func(l view.LoadStatus) bool { return l.Without > 0 })
+	return s.isStillAnnounced(old) || (old.watch != nil && isFailing)
 }
 
 // isStillAnnounced reports whether clients may not have heard that a master is replaced. The leader of a failover tells

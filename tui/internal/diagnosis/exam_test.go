@@ -374,6 +374,9 @@ var pastFaults = []string{
 	"single | wait 2s | node-1> REPLICAOF {host:node-1} {port:node-1} | wait 5s | stop node-1 | restart node-1",
 	"one-to-one repl-timeout=8 repl-ping-replica-period=2 | wait 2s | node-2> CONFIG SET replica-read-only no | " +
 		"node-2> SET own 1 | wait 5s | pause node-2 | wait 15s | isolate node-2 | wait 2s | rewind",
+	"sentinel down-after-milliseconds=5000 min-replicas-to-write=1 min-replicas-max-lag=2 | wait 8s | " +
+		"sentinel-1> SENTINEL SET mymaster quorum 4 | wait 4s | stop node-1 | wait 3s | restart node-1 | wait 2s | " +
+		"cut sentinel-1 sentinel-2 | wait 1s | partition node-1,node-3 node-2,sentinel-1,sentinel-2,sentinel-3,client",
 }
 
 // TestExamOfAReaddedReplica needs real Redis, since our node doesn't log how many keys it has loaded.
