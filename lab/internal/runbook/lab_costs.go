@@ -126,7 +126,10 @@ func (f *forecast) willRun(m *member) bool { return m.now.State == view.StateUp 
 // heirsOf returns the nodes that may be the master of a shard afterwards, or nil if the actions leave the shard alone.
 func (f *forecast) heirsOf(leader *member) (heirs []*member) {
 	shard := f.shardOf(leader)
-	if promoted := pick(f.promoted, func(m *member) bool { return m.leader == leader }); len(promoted) > 0 {
+	promoted := pick(f.promoted, func(m *member) bool { return m.leader == leader })
+	if len(promoted) > 0 && f.allowsFailover { // the sentinel picks the new master itself
+		return append(promoted, pick(shard, func(m *member) bool { return m != leader && m.answers() && !m.isBarred() })...)
+	} else if len(promoted) > 0 {
 		return promoted
 	}
 	mayVote := f.allowsFailover || slices.ContainsFunc(f.votersOf(leader), f.isChanged)
