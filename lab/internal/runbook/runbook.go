@@ -7,8 +7,8 @@
 // A [Lab] knows more than any evidence: the faults in force, and what its nodes had when they last answered. It takes
 // the actions of the same procedures, leaves out the backups, and forecasts the cost.
 //
-// lab_remedies.go chooses a lab's actions, and lab_costs.go forecasts their cost. The playground gets both from
-// evidence.LabAdviser, and only words them.
+// lab_remedies.go chooses a lab's actions, and lab_costs.go forecasts their cost. Without a repair, lab_looks.go picks
+// a command to look with. The playground gets all three from evidence.LabAdviser, which adds the rules' advice.
 package runbook
 
 import (
