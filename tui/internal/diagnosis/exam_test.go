@@ -366,6 +366,8 @@ var pastFaults = []string{
 	`one-to-one | wait 2s | pause node-2 | kill node-1 | restart node-1`,
 	"sentinel min-replicas-to-write=1 min-replicas-max-lag=2 down-after-milliseconds=15000 | wait 2s | isolate node-1",
 	"single | fill-disk node-1 | node-1> BGSAVE",
+	`cluster save="5 1" cluster-node-timeout=5000 | wait 8s | reshard 1000 node-1 node-2 over 4s & | wait 2s | ` +
+		"kill node-1 | wait 3s | restart node-1",
 	"sentinel down-after-milliseconds=30000 | isolate node-1 | wait 4s | node-1> CLIENT PAUSE 600000 WRITE",
 	"cluster cluster-node-timeout=5000 | pause node-1 | wait 15s | " +
 		"partition node-1,client node-2,node-3,node-4,node-5,node-6",

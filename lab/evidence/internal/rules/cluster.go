@@ -316,7 +316,10 @@ func hasJustHad(st *state.State, p state.Part, s *state.Source, m view.Member) b
 }
 
 func openSlots(st *state.State) (all []match) {
-	const maxRanges = 20
+	maxRanges := 20
+	if st.IsPractice { // a learner's screen has two lines for a finding
+		maxRanges = 5
+	}
 	type move struct{ from, to string }
 	var moves []move
 	slots, quotes := map[move][]view.Slots{}, map[move][]state.Quote{}
