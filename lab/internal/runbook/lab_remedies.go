@@ -360,7 +360,7 @@ func (p *labPlan) replaceMaster() {
 
 // admitReplica lets the newest of the replicas stand whose settings rule them out.
 func (p *labPlan) admitReplica() {
-	barred := pick(p.replicas(), func(m *member) bool { return m.answers() && m.isBarred() })
+	barred := pick(p.replicas(), func(m *member) bool { return m.answers() && m.isBarred() && !m.IsMaster })
 	best := cmp.Or(newest(nodesOf(barred)), cmp.Or(nodesOf(barred)...))
 	switch {
 	case best == nil:

@@ -66,7 +66,7 @@ var states = map[diagnosis.Kind]func(claim) bool{
 		return c.someNode(func(n *nodeTruth) bool { return n.setting("replica-read-only") == "no" })
 	},
 	"keys-differ": func(c claim) bool {
-		return c.someNode(func(n *nodeTruth) bool { return n.inMemory().overlaps(c.typed) || n.hasMemoryLimit() })
+		return c.someNode(c.hasOwnWrites) || c.someNode((*nodeTruth).hasMemoryLimit)
 	},
 	"link-down":     func(c claim) bool { return c.n.isUnlinked() || c.isReplicaImpaired(c.n) },
 	"empty-replica": func(c claim) bool { return c.someNode((*nodeTruth).isUnlinked) },
@@ -302,6 +302,12 @@ func (c claim) hasLeft(n, master *nodeTruth) bool {
 	return n.isUp() && n.isMaster() && hasFollowed
 }
 
+// hasOwnWrites includes a write to a replica whose reply was lost.
+func (c claim) hasOwnWrites(n *nodeTruth) bool {
+	master := c.masterOf(n)
+	return n.inMemory().overlaps(c.typed) || (master != nil && n.inMemory().without(master.inMemory()) > 0)
+}
+
 func (c claim) hasUnknownMaster() bool {
 	return c.some(func(n *nodeTruth) bool { return n.Image.Master != "" && c.masterOf(n) == nil })
 }
@@ -417,10 +423,11 @@ func (c claim) hasTroubledLink() bool {
 	})
 }
 
-// listsGoneReplica reports whether a former replica of the main node has ended behind a fault, unknown to that node.
+// listsGoneReplica reports whether a former replica of the main node has ended or left it behind a fault.
 func (c claim) listsGoneReplica() bool {
 	return c.n.isMaster() && len(c.Links) > 0 && c.some(func(r *nodeTruth) bool {
-		return r.isEnded() && c.wasEver(r.id, func(then *nodeTruth) bool { return then.Image.Master == c.n.addr })
+		isGone := r.isEnded() || r.Image.Master != c.n.addr
+		return isGone && c.wasEver(r.id, func(then *nodeTruth) bool { return then.Image.Master == c.n.addr })
 	})
 }
 
@@ -489,8 +496,11 @@ func (c claim) hasStoppedAhead() bool {
 	})
 }
 
+// hasRestartedWithLess reads the events too, since a restart ends and starts a running node between two moments.
 func (c claim) hasRestartedWithLess() bool {
-	return c.wasEver(c.n.id, (*nodeTruth).isEnded) && c.hasLostWrites(c.n.id)
+	hasEnded := c.wasEver(c.n.id, (*nodeTruth).isEnded) || len(c.events(c.n.id, lab.EventStopped)) > 0 ||
+		len(c.events(c.n.id, lab.EventKilled)) > 0
+	return hasEnded && c.hasLostWrites(c.n.id)
 }
 
 // wasSuspectedAlive reports whether another node considered the main node down while it was a running master.
