@@ -186,7 +186,8 @@ func needSampleKeyWritable(ctx context.Context, r *kit.Run, l clusterkit.Layout)
 			return nil
 		}
 	}
-	return kit.Unmetf("slot 9252 is migrating, but doesn't have key:test:2", "槽 9252 正在迁移，却没有键 key:test:2").
+	return kit.Unmetf("slot 9252 migrates before key:test:2 exists, so the step has no key to move",
+		"槽 9252 已开始迁移，但 key:test:2 还不存在，这一步没有可迁移的键").
 		RepairedBy(cli(node2, "cluster setslot 9252 stable"))
 }
 
