@@ -58,6 +58,7 @@ type Fabric struct {
 	powerMu           sync.Mutex // orders changes of power; taken before mu
 	powerFollowers    []*Fabric  // see SharePower
 	silentInUserSpace atomic.Bool
+	keepAlives        keepAlives
 
 	commonPortsMu sync.Mutex
 	commonPorts   map[string]int // by group and by their number, see CommonPort
@@ -75,10 +76,7 @@ type addrOwner struct {
 // addresses look like those of the loopback interface. Nobody outside can connect to it, and nobody inside can reach anything else.
 func NewMemory(c clock.Clock, seed uint64) *Fabric {
 	f := New(c, seed)
-	f.memory = &memNetwork{
-		listeners: map[string]*memListener{}, keepAlives: map[*memConn]net.KeepAliveConfig{},
-		lastDialPort: firstEphemeralPort,
-	}
+	f.memory = &memNetwork{listeners: map[string]*memListener{}, lastDialPort: firstEphemeralPort}
 	return f
 }
 

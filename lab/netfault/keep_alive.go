@@ -2,6 +2,7 @@ package netfault
 
 import (
 	"net"
+	"sync"
 	"syscall"
 	"time"
 )
@@ -9,26 +10,35 @@ import (
 // unackedTimeout is how long Linux sends bytes again before it gives up the connection.
 const unackedTimeout = 924600 * time.Millisecond
 
-// keepAlive makes a connection in memory notice that a node has lost power, as a kernel's probes would.
-func (m *memNetwork) keepAlive(c *memConn, config net.KeepAliveConfig) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.keepAlives[c] = config
+// keepAlives makes connections in memory notice that a node has lost power, as a kernel's probes would. A fabric on
+// loopback TCP has such connections too, through a Shortcut.
+type keepAlives struct {
+	mu      sync.Mutex
+	configs map[*memConn]net.KeepAliveConfig
 }
 
-func (m *memNetwork) endKeepAlive(c *memConn) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	delete(m.keepAlives, c)
+func (k *keepAlives) add(c *memConn, config net.KeepAliveConfig) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if k.configs == nil {
+		k.configs = map[*memConn]net.KeepAliveConfig{}
+	}
+	k.configs[c] = config
 }
 
-// failKeepAlives starts the time after which the connections to a node without power give up.
-func (m *memNetwork) failKeepAlives(nodeID string) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	for c, config := range m.keepAlives {
+func (k *keepAlives) remove(c *memConn) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	delete(k.configs, c)
+}
+
+// fail starts the time after which the connections to a node without power give up.
+func (k *keepAlives) fail(nodeID string) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	for c, config := range k.configs {
 		if c.in.link.from == nodeID {
-			delete(m.keepAlives, c)
+			delete(k.configs, c)
 			c.timeOutUnanswered(config)
 		}
 	}

@@ -29,7 +29,6 @@ const (
 type memNetwork struct {
 	mu           sync.Mutex
 	listeners    map[string]*memListener
-	keepAlives   map[*memConn]net.KeepAliveConfig
 	lastDialPort uint16 // the latest that a dialling end got
 	lastNodePort int    // the latest that reserve chose
 	staggerSeed  uint64 // 0 without Stagger
@@ -116,7 +115,7 @@ func (m *memNetwork) dial(ctx context.Context, f *Fabric, from string, to addrOw
 		f.clients.Add(to.nodeID, func() bool { return !isClosed(ofClient) && !isClosed(ofNode) })
 	}
 	if o, _ := socket.OptionsOf(ctx); o.KeepAlive.Enable {
-		m.keepAlive(mine, o.KeepAlive)
+		f.keepAlives.add(mine, o.KeepAlive)
 	}
 	if IsClient(from) {
 		return memClientConn{mine}, nil
@@ -274,7 +273,7 @@ func (c *memConn) closeWith(with error) (first bool) {
 		close(c.closed)
 		c.in.link.open.Add(-1)
 		c.inbox.close()
-		c.fabric.memory.endKeepAlive(c)
+		c.fabric.keepAlives.remove(c)
 		unread := c.in.closeReader(syscall.EPIPE)
 		if unread {
 			with = syscall.ECONNRESET

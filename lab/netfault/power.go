@@ -20,9 +20,7 @@ func (f *Fabric) PowerOff(id string) {
 	f.silencePorts(id)
 	conns := f.connsOf(id)
 	f.mu.Unlock()
-	if f.memory != nil {
-		f.memory.failKeepAlives(id)
-	}
+	f.keepAlives.fail(id)
 	for _, other := range f.powerFollowers {
 		other.silentInUserSpace.Store(f.silentInUserSpace.Load())
 		other.PowerOff(id)
