@@ -17,7 +17,7 @@ import (
 func connectByShortcut(ctx context.Context, t *testing.T) connPair {
 	t.Helper()
 	f := New(clock.Wall{}, 1)
-	t.Cleanup(func() { f.Close() })
+	t.Cleanup(func() { _ = f.Close() })
 	addr, err := f.Reserve("m", 0)
 	if err != nil {
 		t.Fatal(err)
