@@ -16,6 +16,9 @@ import (
 	"redislab/lab/sweep"
 )
 
+// isOldestClient is true under make module, which runs these tests with the oldest go-redis that the lab allows.
+var isOldestClient = redis.Version() == "9.7.0"
+
 // dialCounter is a hook of the client's own.
 type dialCounter struct{ dials *int }
 
@@ -100,8 +103,13 @@ func TestKeepAliveEndsABlockedReadOfAnAdoptedClient(t *testing.T) {
 		time.AfterFunc(time.Second, func() { testkit.Must(t, n.PowerOff()) })
 		began := time.Now()
 		err := c.BLPop(t.Context(), time.Hour, "jobs").Err()
-		testkit.Equal(t, "error", lab.ErrorKind(err), "closed")
-		testkit.Equal(t, "the wait", time.Since(began), 45*time.Second)
+		// Only one read gets the kernel's timeout. Newer clients spend it on looking for push messages, and then get EOF.
+		kind, wait := "closed", 30*time.Second+3*5*time.Second
+		if isOldestClient {
+			kind, wait = "timeout", 5*time.Minute+9*15*time.Second
+		}
+		testkit.Equal(t, "error", lab.ErrorKind(err), kind)
+		testkit.Equal(t, "the wait", time.Since(began), wait)
 	})
 }
 
@@ -116,7 +124,11 @@ func TestFailoverClientSaysThatItNeedsTheDialer(t *testing.T) {
 			return c.Ping(t.Context()).Err()
 		}
 		testkit.Match(t, "past the lab", ping(refuseLikeTheSystem), `… needs the option Dialer: l.Dialer("client"))`)
-		testkit.Match(t, "through the lab", ping(l.Dialer("client")), "… refused")
+		want := "… refused"
+		if isOldestClient {
+			want = "… are unreachable" // it drops the cause
+		}
+		testkit.Match(t, "through the lab", ping(l.Dialer("client")), want)
 	})
 }
 
