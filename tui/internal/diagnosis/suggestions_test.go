@@ -1,12 +1,15 @@
 package diagnosis_test
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"redislab/exercises/play"
+	"redislab/lab"
+	"redislab/lab/inproc"
 	"redislab/node/testset"
 	"redislab/tui/internal/diagnosis"
 )
@@ -115,6 +118,47 @@ func TestSuggestedRestartOfASingleNode(t *testing.T) {
 		if lost := p.lostBy("kill node-1 | restart node-1"); lost > 0 {
 			t.Errorf("with the advice, %d writes are lost, want none", lost)
 		}
+	})
+}
+
+// onOwnNodes runs a test in the playground on a copy of some nodes.
+func onOwnNodes(t *testing.T, topology string, test func(patient)) {
+	t.Helper()
+	inproc.Bubble(t, func(t *testing.T) {
+		original := start(t, playground(t, topology), inproc.Sim())
+		data, err := original.Lab().Checkpoint(t.Context())
+		if err = errors.Join(err, original.Close()); err != nil {
+			t.Fatal(err)
+		}
+		moment, err := lab.ReadCheckpoint(data)
+		if err != nil {
+			t.Fatal(err)
+		}
+		p := start(t, play.OnOwnNodes(moment), inproc.Sim())
+		p.play("wait 3s")
+		test(p)
+	})
+}
+
+func TestSuggestedKillOnOwnNodes(t *testing.T) {
+	testset.All.Only(t)
+	onOwnNodes(t, "one-to-many", func(p patient) {
+		p.play("kill node-1")
+		p.pressTab(p.await("a dead master", has(diagnosis.MasterDown)), "@node-2 REPLICAOF NO ONE")
+		p.pressTab(p.awaitFirst("node-2 has been promoted"), "@node-3 REPLICAOF")
+		p.wantInHint(p.awaitFirst("the client still writes to node-1")[0], "`endpoint=master`")
+	})
+	onOwnNodes(t, "sentinel", func(p patient) {
+		p.play("kill node-1")
+		p.pressTab(p.await("a dead master", has(diagnosis.MasterDown)), "@sentinel-1 SENTINEL FAILOVER")
+		p.awaitWrites()
+	})
+	onOwnNodes(t, "cluster", func(p patient) {
+		p.play("kill node-1")
+		if c := p.awaitCause(diagnosis.MasterDown); !strings.HasPrefix(c.Next.Hint.En, "Wait for the failover") {
+			t.Errorf("next step = %v, want to wait for the failover", c.Next)
+		}
+		p.awaitWrites()
 	})
 }
 
