@@ -29,6 +29,20 @@ func masterOfKey(t *testing.T, l *lab.Lab, key string) *lab.Node {
 	return l.Master(t)
 }
 
+// slowFirstAOF returns a script after which node-1 needs some microseconds more to write k into a new append-only file.
+func slowFirstAOF(microseconds string) string {
+	return "@node-1 CONFIG SET appendonly no; @node-1 SET k v; " +
+		"@node-1 CONFIG SET rdb-key-save-delay " + microseconds + "; @node-1 CONFIG SET appendonly yes"
+}
+
+func TestCloseGivesUpOnAnEndlessFirstAOF(t *testing.T) {
+	inproc.Bubble(t, func(t *testing.T) {
+		l := lab.Run(t, topologyOf(t, `single appendonly=yes save=""`), inproc.Sim(), lab.Dir(t.TempDir()))
+		doAll(t, l, strings.Split(slowFirstAOF("100000000"), "; ")...)
+		testkit.Match(t, "Close", l.Close(), "…node-1 couldn't save …: it hasn't finished its first append-only file; …")
+	})
+}
+
 func TestReopeningKeepsTheKeys(t *testing.T) {
 	const (
 		set        = "@master SET k v; wait 1s; "
@@ -52,7 +66,8 @@ func TestReopeningKeepsTheKeys(t *testing.T) {
 		"a wiped AOF":      {"one-to-one appendonly=yes", set + "kill node-1; wipe node-1", true, "v", fromMaster},
 		"an empty AOF": {"one-to-one appendonly=yes",
 			set + "cut node-1 node-2; kill node-1; wipe node-1; restart node-1", false, "v", fromMaster},
-		"a cluster": {"cluster:3,1", "@node-2 SET k v; wait 1s; kill node-2", false, "v", fromMaster},
+		"a slow first AOF": {"single appendonly=yes" + noSaves, slowFirstAOF("2000000"), false, "v", ""},
+		"a cluster":        {"cluster:3,1", "@node-2 SET k v; wait 1s; kill node-2", false, "v", fromMaster},
 		"two histories": {"one-to-one", set + "cut node-1 node-2; kill node-1; restart node-1; @node-1 SET j v",
 			false, "", "its files are saved in"},
 	} {

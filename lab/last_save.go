@@ -5,6 +5,7 @@ import (
 	"context"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"redislab/lab/internal/lists"
@@ -13,6 +14,9 @@ import (
 
 // saveTimeout is how long a node may take to save its data when a lab with a reused folder closes.
 const saveTimeout = 30 * time.Second
+
+// logInterval is how often the lab reads the log of a node that should end.
+const logInterval = 250 * time.Millisecond
 
 // saveError says that a node couldn't save its data when its lab closed.
 type saveError struct{ error }
@@ -34,7 +38,18 @@ func endWithLastSave(n *Node, inst Instance) error {
 	}
 	words := askLastWords(n)
 	n.process.SetEnded(StateKilled, true)
-	saveErr := stopUnlessRefused(n, inst)
+	ctx, cancel := context.WithTimeout(context.Background(), saveTimeout)
+	defer cancel()
+	saveErr := stopUnlessRefused(ctx, n, inst)
+	for saveErr != nil && isWritingFirstAOF(n) { // as a replica does after each full sync
+		time.Sleep(logInterval)
+		if ctx.Err() != nil {
+			saveErr = say.Errorf("it hasn't finished its first append-only file", "它还没有写完第一个 AOF")
+			break
+		}
+		words = askLastWords(n)
+		saveErr = stopUnlessRefused(ctx, n, inst)
+	}
 	if err := killInstance(n, inst); err != nil {
 		return err
 	}
@@ -57,9 +72,8 @@ var refusedShutdown = regexp.MustCompile(`Errors? trying to (save the DB|shut do
 
 // stopUnlessRefused is Instance.Stop, but watches the log. That is the only place where a server says that it can't
 // save, and that it ignores the SIGTERM or ends without its data.
-func stopUnlessRefused(n *Node, inst Instance) error {
-	const logInterval = 250 * time.Millisecond
-	ctx, cancel := context.WithTimeout(context.Background(), saveTimeout)
+func stopUnlessRefused(ctx context.Context, n *Node, inst Instance) error {
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	earlier := lastRefusal(n)
 	stopped := make(chan error, 1)
@@ -84,6 +98,13 @@ func stopUnlessRefused(n *Node, inst Instance) error {
 // lastRefusal returns the line of the log, with its time, or "".
 func lastRefusal(n *Node) string {
 	return lists.Last(lists.Filter(n.Logs(), refusedShutdown.MatchString))
+}
+
+var reasonOfRefusal = regexp.MustCompile(`Writing initial AOF, can't exit|Error trying to save the DB`)
+
+// isWritingFirstAOF reports whether that is why the node last refused to end. It passes by itself.
+func isWritingFirstAOF(n *Node) bool {
+	return strings.Contains(lists.Last(lists.Filter(n.Logs(), reasonOfRefusal.MatchString)), "initial AOF")
 }
 
 // isOnlyUnsaved reports whether all that has gone wrong in Close is that nodes couldn't save.
