@@ -64,6 +64,7 @@ func TestUpPrintsEachChangeOnce(t *testing.T) {
 	inproc.Bubble(t, func(t *testing.T) {
 		wantChanges(t, lab.Run(t, lab.Cluster(3, 1), inproc.Sim()), []changeCase{
 			{"redis-cli -p node-4 cluster failover takeover", []string{"node-4 is now a master, on "}},
+			{"wait-ready", nil}, // a replica that has never synced doesn't take over
 			{"kill node-4", []string{"node-4 killed", `node-\d is now a master`}},
 			{"restart node-4", []string{"node-4 started on "}},
 		})
