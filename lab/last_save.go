@@ -102,7 +102,7 @@ func lastRefusal(n *Node) string {
 
 var reasonOfRefusal = regexp.MustCompile(`Writing initial AOF, can't exit|Error trying to save the DB`)
 
-// isWritingFirstAOF reports whether that is why the node last refused to end. It passes by itself.
+// isWritingFirstAOF reports whether the node last refused to end because its first append-only file was unfinished.
 func isWritingFirstAOF(n *Node) bool {
 	return strings.Contains(lists.Last(lists.Filter(n.Logs(), reasonOfRefusal.MatchString)), "initial AOF")
 }
