@@ -82,6 +82,9 @@ func (m Message) Lines(s Style) []string {
 
 func (m Message) size() int { return sizeOf(m.Text) }
 
+// Guess is what the learner has predicted. An Answer whose verdict is Good repeats it.
+type Guess struct{ Message }
+
 // Answer is the verdict on a prediction, and the reason for it.
 type Answer struct {
 	Verdict Message

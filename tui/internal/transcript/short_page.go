@@ -24,12 +24,13 @@ const (
 	foldsNothing     folding = iota
 	foldsProofs              // a proof joins its check's line if it fits there whole
 	foldsReplies             // a short reply joins its command's line, and IDs and a log's times are left out
-	foldsTightly             // short things share a row, and long commands and outputs are cut
+	foldsRows                // short things share a row
+	foldsTightly             // long commands and outputs are cut
 	foldsLaterProofs         // a check that has several proofs keeps the first
 )
 
-// folded returns the frame with the lowest level at which the whole page fits, with the gap above its checks. If none
-// does, the page folds further only to save a page turn, and the last checks then give up their proofs if they must.
+// folded returns the frame with the lowest level at which the whole page fits and nothing is cut. If there is none, the
+// page folds further only to save a page turn, and the last checks then give up their proofs if they must.
 // A page without checks is never folded, so that nothing moves while the learner works.
 func (l *Log) folded(f Frame) Frame {
 	f.folding, f.bareFrom = foldsNothing, 0
@@ -39,11 +40,17 @@ func (l *Log) folded(f Frame) Frame {
 	for f.folding < foldsReplies && !l.fitWithGap(l.wholePage(f), f.Height) {
 		f.folding++
 	}
-	presentsChecks := l.lastCheck >= l.reader.presented && l.lastCheck < l.reader.presentedEnd
-	if f.folding < foldsReplies || !presentsChecks {
+	if f.folding < foldsReplies || l.wholePage(f) != nil {
 		return f
 	}
 	tight := f
+	if tight.folding = foldsRows; l.showsPageStart() && l.wholePage(tight) != nil {
+		return tight
+	}
+	if l.lastCheck < l.reader.presented || l.lastCheck >= l.reader.presentedEnd {
+		return f
+	}
+	tight = f
 	for !l.fitsPresented(tight) {
 		switch {
 		case tight.folding < foldsLaterProofs:
@@ -74,9 +81,18 @@ func (l *Log) isCheck(id ID) bool {
 
 func (l *Log) hasChecksOnPage() bool { return l.lastCheck != 0 && l.lastCheck >= l.reader.page }
 
+// showsPageStart reports whether the window shows the whole page if it fits.
+func (l *Log) showsPageStart() bool {
+	r := l.reader
+	return l.hasChecksOnPage() && !r.hasScrolled && r.top.entry >= r.page
+}
+
 // wholePage returns all rows of the page, or nil if they don't fit even without the blank ones.
 func (l *Log) wholePage(f Frame) []row {
 	rows := l.rowsFrom(place{entry: l.reader.page}, 2*f.Height+1, f)
+	if f.folding >= foldsRows && len(rows) <= 2*f.Height {
+		rows = l.withCommandsSideBySide(l.withoutConfirmedGuess(rows), f)
+	}
 	if !fitTightly(rows, f.Height) {
 		return nil
 	}
@@ -120,7 +136,7 @@ func (l *Log) shortLayout(id ID, f Frame) layout {
 		return *short
 	}
 	*short = layout{style: s}
-	isTight := f.folding >= foldsTightly
+	sharesRows, isTight := f.folding >= foldsRows, f.folding >= foldsTightly
 	switch e := it.entry.(type) {
 	case Check:
 		short.lines = e.withProofInLine(s, f.folding >= foldsLaterProofs)
@@ -128,13 +144,16 @@ func (l *Log) shortLayout(id ID, f Frame) layout {
 		e.Line = assertions.ShortenIDs(widget.Clip(e.Line, maxCommandBytes))
 		r, _ := l.Entry(id + 1).(reply)
 		gist := r.gist(s)
+		if sharesRows {
+			gist = cmp.Or(gist, r.inOneRow(s))
+		}
 		if isTight {
-			e, gist = e.withinWidth(s.Width), cmp.Or(gist, r.inOneRow(s))
+			e = e.withinWidth(s.Width)
 		}
 		short.lines, short.hasReply = e.withReplyInLine(gist, s)
 	case Answer:
 		short.lines = e.Lines(s)
-		if isTight {
+		if sharesRows {
 			short.lines = e.tightLines(s)
 		}
 	case reply:

@@ -27,7 +27,8 @@ func TestAShortPageFoldsNoMoreThanItMust(t *testing.T) {
 		7: "a|> SET k v|OK|> INCR k|(error) ERR|✓ it holds|  the lab's events → 2 votes",
 		6: "a|> SET k v|OK|> INCR k|(error) ERR|✓ it holds · the lab's events → 2 votes",
 		5: "a|> SET k v → OK|> INCR k|(error) ERR|✓ it holds · the lab's events → 2 votes",
-		4: "> SET k v → OK|> INCR k|(error) ERR|✓ it holds · the lab's events → 2 votes",
+		3: "a|> SET k v → OK · > INCR k → (error) ERR|✓ it holds · the lab's events → 2 votes",
+		2: "(error) ERR|✓ it holds · the lab's events → 2 votes", // the start is gone anyway
 	} {
 		wantWindow(t, l.Window(frame(height)), want, false)
 	}
@@ -89,6 +90,18 @@ func TestAReasonJoinsItsVerdictBeforeAProofIsLeftOut(t *testing.T) {
 		f.Markdown = widget.NewMarkdown(f.Theme)
 		l.Present(l.Add(answer, checkOf("the first check holds", "2 votes")))
 		wantWindow(t, l.Window(f), want+check, false)
+	}
+}
+
+func TestOnlyAConfirmedGuessGivesWayToThePagesStart(t *testing.T) {
+	const outcome = "It is 2. · Why.|✓ one · the lab's events → 1"
+	for tone, want := range map[Tone]string{Good: "a|" + outcome, Warning: "It is 2.|Why.|✓ one · the lab's events → 1"} {
+		l, f := logOf("a"), frame(3)
+		f.Markdown = widget.NewMarkdown(f.Theme)
+		l.Add(Guess{Message{Text: kit.T("You said: 2", "")}})
+		answer := Answer{Message{Tone: tone, Text: kit.T("It is 2.", "")}, Prose{kit.T("Why.", "")}}
+		l.Present(l.Add(answer, checkOf("one", "1")))
+		wantWindow(t, l.Window(f), want, false)
 	}
 }
 

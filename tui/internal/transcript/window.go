@@ -93,7 +93,7 @@ func (l *Log) windowWithoutPins(f Frame) Window {
 // visibleRows returns the rows to show, and the place below them. If they are too many, they fit without blank ones.
 func (l *Log) visibleRows(f Frame) (rows []row, next place) {
 	r := l.reader
-	if l.hasChecksOnPage() && !r.hasScrolled && r.top.entry >= r.page {
+	if l.showsPageStart() {
 		if rows = l.wholePage(f); rows != nil {
 			return rows, theEnd
 		}

@@ -24,11 +24,10 @@ func lastScreensOf(t *testing.T, ex kit.Exercise, lang kit.Lang) (screens map[st
 	return screens
 }
 
-// A cluster's diagram leaves nine rows, so most steps with a question or many messages can't fit. No proof is left out
-// to keep a start in view: see TestRoomToReadOnAllRoutes.
+// A cluster's diagram leaves nine rows, so most steps with a question or many messages can't fit.
 func TestStepsKeepTheirStartOnASmallScreen(t *testing.T) {
 	testset.All.Only(t)
-	const maxScrolledPercent = 75 // 68 are usual in English; the number of messages varies from run to run
+	const maxScrolledPercent = 65 // 57 are usual; the number of messages varies from run to run
 	for _, lang := range kit.Langs() {
 		var scrolled []string
 		steps := 0

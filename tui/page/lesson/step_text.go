@@ -185,7 +185,7 @@ func (m *stepText) writePrediction() {
 	answer := i18n.Format(i18n.YouSaid, m.inline(q.Choices[m.Guess()].Text))
 	m.log.Add(
 		transcript.Message{Tone: transcript.Strong, Mark: "? ", Text: m.inline(q.Text)},
-		transcript.Message{Tone: transcript.Quiet, Mark: "  ", Text: answer},
+		transcript.Guess{Message: transcript.Message{Tone: transcript.Quiet, Mark: "  ", Text: answer}},
 		transcript.Gap{},
 	)
 }
