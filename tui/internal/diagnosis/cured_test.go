@@ -46,6 +46,21 @@ func TestEmptyRestartQuotesTheStartAndNamesTheReplica(t *testing.T) {
 	})
 }
 
+func TestAFlushHidesNoLaterFault(t *testing.T) {
+	testset.All.Only(t)
+	for fault, want := range map[string]string{
+		"cut client node-1": "client-unreachable node-1", "pause node-1": "suspended node-1",
+	} {
+		simulate(t, playground(t, "single"), func(p patient) {
+			p.play("wait 3s | node-1> FLUSHALL")
+			p.await("a flush", has("flushed"))
+			if causes := p.during(func() { p.do(fault) }, 10*time.Second, nil); first(causes) != want {
+				p.t.Errorf("after %s, want %s first, got:%s", fault, want, describe(causes))
+			}
+		})
+	}
+}
+
 func TestMistypedUserExplainsNoCutLink(t *testing.T) {
 	simulate(t, playground(t, "one-to-one repl-timeout=3 repl-ping-replica-period=1"), func(p patient) {
 		p.during(func() { p.do("cut node-1 node-2") }, time.Minute, nil)

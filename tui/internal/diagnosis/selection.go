@@ -22,7 +22,7 @@ var (
 
 	// losses are events, which no later reply undoes.
 	losses = []Kind{EmptyRestart, OldSnapshot, RestartedMaster, Emptied, StalePromotion, LostWrites, AOFTruncated,
-		Evictions}
+		Evictions, "flushed"}
 
 	// ofProcess end with their node's process, although a killed node's log doesn't show that.
 	ofProcess = []Kind{ReplicaAuth, LinkDown, SyncTimeout, BufferLimit, "link-flaps", "resync-loop", "busy-script"}
