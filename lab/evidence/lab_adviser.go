@@ -72,6 +72,10 @@ const (
 // SeeView takes a new view of the lab. Call it about once a second.
 func (a *LabAdviser) SeeView(v view.View) { a.lab.See(v) }
 
+// SeeGivenUp takes a command that was sent to a node of the last view, and whose sender hasn't waited for the reply. A
+// frozen or cut-off node still runs it after its repair, which then states that cost.
+func (a *LabAdviser) SeeGivenUp(id string, words []string) { a.lab.SeeGivenUp(id, words) }
+
 // SeeNode takes what is known of a node of the last view. r is the newest report about the lab, and may be nil.
 func (a *LabAdviser) SeeNode(n view.NodeView, known LabNode, r *Report) {
 	mayHave := func(part string) bool {

@@ -35,6 +35,7 @@ type Client struct {
 	promptState dialog.State
 	repliesOff  bool // after CLIENT REPLY OFF
 	unreachable bool // the last command got no connection
+	mayRunLater bool // it was sent, and then given up
 	Streaming   bool // after SUBSCRIBE or MONITOR: replies arrive without a command
 
 	Asking   bool          // send ASKING before the next command, because its slot is moving to this node
@@ -63,7 +64,7 @@ func (c *Client) currentConn() net.Conn {
 // Do sends a command and returns what redis-cli would print. If the connection has gone stale since the last
 // command, Do reconnects once.
 func (c *Client) Do(ctx context.Context, args []string) string {
-	c.Redirect, c.unreachable = nil, false
+	c.Redirect, c.unreachable, c.mayRunLater = nil, false, false
 	defer func() { c.Asking = false }()
 	switch strings.ToLower(args[0]) {
 	case "sync": // SYNC has no reply: the data set follows at once
@@ -83,6 +84,7 @@ func (c *Client) Do(ctx context.Context, args []string) string {
 	c.reset()
 	switch {
 	case ctx.Err() != nil:
+		c.mayRunLater = !errors.Is(err, errConnect)
 		return out + "(given up)\n"
 	case errors.Is(err, errConnect):
 		c.unreachable = true

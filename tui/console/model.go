@@ -58,6 +58,7 @@ type DoneMsg struct {
 	Target, Output string
 	Redirect       *lab.Redirect // where the reply redirects the client, or nil
 	GivenUp        bool          // the learner has cancelled the command
+	MayRunLater    bool          // at a node, since it had been sent by then
 	streaming      bool
 	unreachable    bool // the node refused the connection
 	job            *job // nil for a command at a node
@@ -245,7 +246,7 @@ func (m Model) sendToNode(t Target, c command, asking bool) (Model, tea.Cmd) {
 		client.Asking = asking
 		out := client.Do(ctx, c.args)
 		return DoneMsg{Target: t.ID, Output: out, Redirect: client.Redirect, GivenUp: ctx.Err() != nil, streaming: client.Streaming,
-			unreachable: client.unreachable, command: c}
+			MayRunLater: client.mayRunLater, unreachable: client.unreachable, command: c}
 	}
 }
 

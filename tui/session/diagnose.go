@@ -2,8 +2,10 @@ package session
 
 import (
 	"context"
+	"sync"
 	"sync/atomic"
 
+	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/tui/internal/diagnosis"
 )
@@ -12,6 +14,30 @@ type sessionDiagnosis struct {
 	diagnoser diagnosis.Diagnoser
 	commands  atomic.Int64             // that have ended
 	view      atomic.Pointer[lab.View] // the latest one that Diagnose hasn't used
+
+	mu      sync.Mutex
+	givenUp []kit.Cmd // since the last Diagnose
+}
+
+// noteLabCommand records that a line for the lab has ended.
+func (d *sessionDiagnosis) noteLabCommand(ctx context.Context, line string) {
+	d.commands.Add(1)
+	if ctx.Err() != nil {
+		d.addGivenUp(kit.AtLab(line))
+	}
+}
+
+func (d *sessionDiagnosis) addGivenUp(c kit.Cmd) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.givenUp = append(d.givenUp, c)
+}
+
+func (d *sessionDiagnosis) takeGivenUp() (lines []kit.Cmd) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	lines, d.givenUp = d.givenUp, nil
+	return lines
 }
 
 // Diagnose returns why the lab's nodes don't work or have lost data, the root cause first. It returns nothing while all
@@ -26,5 +52,9 @@ func (s *Session) Diagnose(ctx context.Context) []diagnosis.Cause {
 	if v == nil {
 		v = new(l.View(ctx))
 	}
-	return s.diagnosis.diagnoser.Diagnose(ctx, l, *v, s.diagnosis.commands.Load())
+	causes := s.diagnosis.diagnoser.Diagnose(ctx, l, *v, s.diagnosis.commands.Load())
+	for _, c := range s.diagnosis.takeGivenUp() { // last, so that a line counts that was given up meanwhile
+		s.diagnosis.diagnoser.SeeGivenUp(l, c, causes)
+	}
+	return causes
 }

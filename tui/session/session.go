@@ -170,7 +170,7 @@ func (s *Session) Clock() (lab.ControlClock, bool) { return s.Lab().ControlClock
 
 // RunLabCommand runs a command for the lab.
 func (s *Session) RunLabCommand(ctx context.Context, line string) (string, error) {
-	defer s.diagnosis.commands.Add(1)
+	defer s.diagnosis.noteLabCommand(ctx, line)
 	if !s.Exercise().Free {
 		output, err := s.Lab().Exec(ctx, line)
 		s.RecordOutput(output)
@@ -203,7 +203,12 @@ func (s *Session) RecordReply(reply string) {
 }
 
 // RecordGivenUp records a command whose reply the learner didn't wait for.
-func (s *Session) RecordGivenUp(line string) { s.journal.GivenUp(s.Lab(), line) }
+func (s *Session) RecordGivenUp(node, line string) {
+	s.diagnosis.addGivenUp(kit.At(node, line))
+	if s.Exercise().Free {
+		s.journal.GivenUp(s.Lab(), line)
+	}
+}
 
 // SaveTest writes everything that was done so far as a Go test, to a new folder in the registry's. A guest runs the test on
 // another machine, so it gets no path of this one, and no copy of the lab.

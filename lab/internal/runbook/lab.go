@@ -42,7 +42,8 @@ type sighting struct {
 	dataOffset int64
 	wroteAt    time.Time // when it last took a write as a master
 
-	wasWritable bool // it has had replica-read-only no
+	wasWritable bool             // it has had replica-read-only no
+	waiting     []waitingCommand // that were sent to it since it last answered its clients
 
 	hasEnded bool // that process, so the node has only its files
 	ending   holdings.Ending
@@ -82,7 +83,9 @@ func (l *Lab) See(v view.View) {
 			l.split.now = load.Wrong
 		}
 	}
-	replaced := pick(l.scene().members, (*member).isReplacedMaster)
+	scene := l.scene()
+	scene.forgetDeliveredCommands()
+	replaced := pick(scene.members, (*member).isReplacedMaster)
 	isDisturbed := v.At.Sub(l.split.disturbedAt) < countingTime
 	l.split.isSpoiled = len(replaced) > 1 || len(replaced) == 1 && (l.split.isSpoiled || isDisturbed)
 	if len(replaced) == 0 {

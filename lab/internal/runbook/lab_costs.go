@@ -78,6 +78,11 @@ func (f *forecast) demotesWriter(m *member) bool {
 
 // lossBy returns the data that the actions lose or may lose. Its text names each node that has such data.
 func (f *forecast) lossBy(actions []Action) Cost {
+	if command, endangered := f.endangeredBy(actions); command != "" {
+		all := pick(f.members, func(m *member) bool { return slices.Contains(endangered, m) || f.mayOverwrite(m) })
+		return Cost{Text: say.Textf("runs your %s, and may lose data on %s", "会执行你发过的 %s，可能丢失 %s 的数据",
+			command, listOf(all))}
+	}
 	victims := pick(f.members, f.mayOverwrite)
 	if count := f.sureLoss(victims); count > 0 {
 		return Cost{Writes: count, Text: say.Textf("loses the %s that only %s has", "会丢失只有 %[2]s 才有的 %[1]s",
@@ -110,12 +115,15 @@ func onlyOn(victims []*member) say.Text {
 	if len(victims) == 1 {
 		return say.Textf("may lose data that only %s has", "可能丢失只有 %s 才有的数据", victims[0])
 	}
+	return say.Textf("may lose data that only %s have", "可能丢失只有 %s 才有的数据", listOf(victims))
+}
+
+func listOf(members []*member) say.Text {
 	var names []string
-	for _, m := range victims {
+	for _, m := range members {
 		names = append(names, m.Name)
 	}
-	list := say.Text{En: strings.Join(names, ", "), Zh: strings.Join(names, "、")}
-	return say.Textf("may lose data that only %s have", "可能丢失只有 %s 才有的数据", list)
+	return say.Text{En: strings.Join(names, ", "), Zh: strings.Join(names, "、")}
 }
 
 func (f *forecast) isChanged(m *member) bool { return f.changed[m] }

@@ -44,6 +44,11 @@ func (p *pair) killMaster() {
 }
 func (p *pair) write() { p.change(func() { p.m.Offset, p.m.Changes = p.m.Offset+30, p.m.Changes+1 }) }
 
+func (p *pair) giveUpAtFrozen(n *view.NodeView, line string) {
+	p.change(func() { n.State = view.StatePaused })
+	p.SeeGivenUp(n.ID, strings.Fields(line))
+}
+
 func (p *pair) useAOF() {
 	p.host = runbook.Host{Replied: &runbook.Node{HasAOF: true}, LoadsAOF: true, MayHaveAOF: true}
 }
@@ -77,6 +82,14 @@ func TestAdviceInALab(t *testing.T) {
 			p.freezeReplica()
 			p.write()
 		}, kinds.Suspended, "r", "resume r: may lose data that only r has"},
+		"a flush waits at a frozen master": {func(p *pair) { p.giveUpAtFrozen(&p.m, "flushall") },
+			kinds.Suspended, "m", "resume m: runs your FLUSHALL, and may lose data on m, r"},
+		"a write waits at a frozen master": {func(p *pair) { p.giveUpAtFrozen(&p.m, "SET shutdown 1") },
+			kinds.Suspended, "m", "resume m"},
+		"a shutdown waits at a frozen replica": {func(p *pair) { p.giveUpAtFrozen(&p.r, "SHUTDOWN NOSAVE") },
+			kinds.Suspended, "r", "resume r"},
+		"a flush has ended with its node": {func(p *pair) { p.useAOF(); p.giveUpAtFrozen(&p.m, "FLUSHALL"); p.killMaster() },
+			kinds.MasterDown, "m", "start m"},
 		"a master without files":      {(*pair).killMaster, kinds.MasterDown, "m", "REPLICAOF NO ONE r"},
 		"a master with all its files": {func(p *pair) { p.useAOF(); p.killMaster() }, kinds.MasterDown, "m", "start m"},
 		"its file says appendonly no": {func(p *pair) { p.useAOF(); p.host.LoadsAOF = false; p.killMaster() },

@@ -2,9 +2,11 @@ package diagnosis_test
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"maps"
+	"net"
 	"regexp"
 	"slices"
 	"strconv"
@@ -24,7 +26,7 @@ var (
 	examSeeds    = flag.String("seeds", "", "the exam's seeds, as FIRST-LAST")
 	examSchedule = flag.String("schedule", "", "a schedule for the exam, in place of seeds")
 	examBasic    = flag.Bool("basic", false, "draw only faults, wrong settings and healthy work, as earlier exams did")
-	examTrace    = flag.Bool("trace", false, "log each change of the exam's findings, and the events before a false one")
+	examLogs     = flag.Bool("changes", false, "log each change of the exam's findings, and the events before a false one")
 )
 
 const (
@@ -91,6 +93,9 @@ func (r *run) enter(cmd kit.Cmd) {
 		r.RecordCommand(cmd.Node, line)
 		reply, err := r.sendTo(ctx, cmd.Node, line)
 		r.RecordReply(reply)
+		if op, ok := errors.AsType[*net.OpError](err); ok && op.Timeout() && op.Op == "read" { // as the console does
+			r.RecordGivenUp(cmd.Node, line)
+		}
 		r.truth.noteCommand(cmd.Node, line, err)
 	}
 	r.truth.record(r.patient)
@@ -126,7 +131,7 @@ func (r *run) pass(d time.Duration) {
 		if r.distort != nil {
 			r.causes = r.distort(r.causes)
 		}
-		if *examTrace && describe(r.causes) != before {
+		if *examLogs && describe(r.causes) != before {
 			r.t.Log(time.Now().Format(time.TimeOnly), describe(r.causes))
 		}
 		r.see()
@@ -239,7 +244,7 @@ func (e *exam) judge(r *run, c diagnosis.Cause) {
 		e.judged[nameOf(c)] = false
 		e.reject(falseFinding, "at "+time.Now().Format(time.TimeOnly), c)
 		for _, event := range r.Lab().Events() {
-			if *examTrace {
+			if *examLogs {
 				e.Log(event.At.Format("15:04:05.000"), event.Node, event.Text)
 			}
 		}
@@ -366,6 +371,7 @@ var pastFaults = []string{
 	`one-to-one | wait 2s | pause node-2 | kill node-1 | restart node-1`,
 	"sentinel min-replicas-to-write=1 min-replicas-max-lag=2 down-after-milliseconds=15000 | wait 2s | isolate node-1",
 	"single | fill-disk node-1 | node-1> BGSAVE",
+	"single | wait 8s | node-1> PING | pause node-1 | wait 2s | node-1> SHUTDOWN NOSAVE",
 	"sentinel down-after-milliseconds=5000 failover-timeout=10000 replica-priority=0 | wait 8s | kill node-1 | " +
 		"wait 3s | node-3> REPLICAOF NO ONE",
 	`cluster save="5 1" cluster-node-timeout=5000 | wait 8s | reshard 1000 node-1 node-2 over 4s & | wait 2s | ` +

@@ -103,7 +103,7 @@ func (u user) send(ctx context.Context, line string) {
 	c := console.NewClient(u.Lab().MustNode(id).Addr(), u.Dial)
 	defer c.Close()
 	if reply := c.Do(ctx, words[1:]); ctx.Err() != nil {
-		u.RecordGivenUp(strings.Join(words[1:], " "))
+		u.RecordGivenUp(id, strings.Join(words[1:], " "))
 	} else if c.Redirect == nil {
 		u.RecordCommand(id, strings.Join(words[1:], " "))
 		u.RecordReply(reply)

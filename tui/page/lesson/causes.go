@@ -84,6 +84,15 @@ func (c *causesModel) reset() {
 
 func (c *causesModel) forget() { c.found, c.since = nil, time.Time{} }
 
+// withdrawRepairs leaves the causes without repairs until the next diagnosis, which may find that they cost data.
+func (c *causesModel) withdrawRepairs() {
+	for i := range c.found {
+		if c.found[i].Next.IsRepair() {
+			c.found[i].Next = diagnosis.NextStep{}
+		}
+	}
+}
+
 func (c *causesModel) take(msg causesMsg) {
 	if !c.since.IsZero() {
 		c.found = msg

@@ -43,6 +43,30 @@ func (l *learner) wantShown(text string, want bool) {
 	}
 }
 
+func TestTabOffersNoRepairThatRunsAGivenUpFlush(t *testing.T) {
+	testset.All.Only(t)
+	for _, c := range []struct{ fault, line, repair string }{
+		{"pause node-1", "FLUSHALL", "resume node-1"},
+		{"cut client node-1", "flushall", "heal"},
+		{"pause node-1", "redis-cli -p PORT flushall", "resume node-1"},
+	} {
+		inproc.Bubble(t, func(t *testing.T) {
+			l := startPlayground(t, "single", kit.En)
+			l.enterLine("PING", time.Second) // the prompt has a connection then
+			l.enterLine("@lab "+c.fault, 10*time.Second)
+			l.wantShown("with tab: @lab "+c.repair, true)
+			l.enterLine(strings.Replace(c.line, "PORT", fmt.Sprint(l.session.Lab().Node("node-1").Port()), 1), time.Second)
+			l.press("esc")
+			l.wantShown("with tab", false)
+			l.watch(3 * time.Second)
+			l.wantShown("`"+c.repair+"` runs your FLUSHALL, and may lose data on node-1", true)
+			l.enterLine("@lab "+c.repair, 5*time.Second)
+			l.enterLine("@lab "+c.fault, 10*time.Second)
+			l.wantShown("with tab: @lab "+c.repair, true)
+		})
+	}
+}
+
 func TestPlaygroundShowsTheCauseUntilItsRepair(t *testing.T) {
 	for _, lang := range kit.Langs()[:testset.Count(1, 2)] {
 		inproc.Bubble(t, func(t *testing.T) {

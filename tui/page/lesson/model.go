@@ -170,6 +170,9 @@ func (m *Model) dispatch(msg tea.Msg) tea.Cmd {
 		}
 		cmd := m.console.Update(msg)
 		m.adviseOnReply(msg)
+		if msg.GivenUp {
+			m.causes.withdrawRepairs()
+		}
 		if msg.ChangesTopology() && !m.console.KnowsCommands() { // no node was running when the lesson began
 			cmd = tea.Batch(cmd, m.console.fetchCommandNames(m.seen.topologySpec.Nodes))
 		}

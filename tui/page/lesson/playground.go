@@ -123,14 +123,14 @@ func (p *programPane) writesGraph(w, h int) []string {
 	return graph.Writes{Seconds: p.seen.view.Loads[i].Recent, Events: events, Now: p.seen.view.At}.Draw(p.common.Theme, p.common.Lang, w, h)
 }
 
-// recordCommand records a command that the console has sent to a node of a playground.
+// recordCommand records a command that the console has sent to a node. A lesson needs only those that were given up.
 func (m *stepModel) recordCommand(msg console.DoneMsg) {
 	switch {
-	case !m.IsPlaying() || msg.Target == kit.LabNode || msg.Redirect != nil:
+	case m.run.session == nil || msg.Target == kit.LabNode || msg.Redirect != nil:
 		// a redirected command did nothing at this node
-	case msg.GivenUp:
-		m.run.session.RecordGivenUp(msg.Line())
-	default:
+	case msg.MayRunLater:
+		m.run.session.RecordGivenUp(msg.Target, msg.Line())
+	case m.IsPlaying() && !msg.GivenUp:
 		m.run.session.RecordCommand(msg.Target, msg.Line())
 		m.run.session.RecordReply(msg.Output)
 	}

@@ -69,8 +69,8 @@ type Lab interface {
 
 // TestSaver saves a playground or the demonstration as a Go test.
 type TestSaver interface {
-	RecordReply(reply string)  // reports the reply to the command of the last RecordCommand
-	RecordGivenUp(line string) // reports a command whose reply the learner didn't wait for
+	RecordReply(reply string)        // reports the reply to the command of the last RecordCommand
+	RecordGivenUp(node, line string) // reports a command whose reply the learner didn't wait for
 	SaveTest(ctx context.Context, lang kit.Lang, isGuest bool) (savedtest.Saved, error)
 }
 

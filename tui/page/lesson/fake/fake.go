@@ -169,7 +169,7 @@ func (s *Session) SaveScenario() (string, error) {
 func (s *Session) RecordReply(string) {}
 
 // RecordGivenUp implements lesson.TestSaver.
-func (s *Session) RecordGivenUp(string) {}
+func (s *Session) RecordGivenUp(_, _ string) {}
 
 // SaveTest implements lesson.TestSaver.
 func (s *Session) SaveTest(_ context.Context, _ kit.Lang, isGuest bool) (savedtest.Saved, error) {
