@@ -79,10 +79,11 @@ func sweepFolder(folder string, isGone func(owner string) bool) {
 			continue
 		}
 		dir := filepath.Join(folder, e.Name())
-		killOrphans(dir)
-		if files.Rename(dir, dir+"x") == nil { // so that nodes which still run in this process can't add files
+		// Rename first. Then nodes that still run in this process can't add files, and no script can start there.
+		if files.Rename(dir, dir+"x") == nil {
 			dir += "x"
 		}
+		killOrphans(dir)
 		_ = files.RemoveAll(dir)
 	}
 }

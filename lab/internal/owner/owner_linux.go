@@ -5,6 +5,7 @@ import (
 	"hash/fnv"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -63,7 +64,7 @@ func killProcessesWritingTo(dir string) bool {
 		if err != nil {
 			continue
 		}
-		if writesInto(pid, dir) {
+		if writesInto(pid, dir) || isStartingIn(pid, dir) {
 			found = process.Kill() == nil || found
 		}
 		_ = process.Release()
@@ -73,11 +74,25 @@ func killProcessesWritingTo(dir string) bool {
 
 // writesInto reports whether the standard output or standard error of a process is a file below dir.
 func writesInto(pid int, dir string) bool {
-	for _, fd := range []string{"1", "2"} {
-		file, err := os.Readlink(filepath.Join("/proc", strconv.Itoa(pid), "fd", fd))
-		if err == nil && strings.HasPrefix(file, dir+"/") {
-			return true
-		}
+	return leadsInto(procPath(pid, "fd/1"), dir) || leadsInto(procPath(pid, "fd/2"), dir)
+}
+
+// isStartingIn reports whether a process works below dir, and has a file there open only for writing. A sentinel's script
+// looks like that between its fork and the redirection of its output. A user's shell, pager or editor doesn't.
+func isStartingIn(pid int, dir string) bool {
+	if !leadsInto(procPath(pid, "cwd"), dir) {
+		return false
 	}
-	return false
+	links, _ := filepath.Glob(procPath(pid, "fd/*")) // the pattern is well-formed
+	return slices.ContainsFunc(links, func(link string) bool {
+		info, err := os.Lstat(link) // the link's mode is that of the open file
+		return err == nil && info.Mode().Perm()&0o600 == 0o200 && leadsInto(link, dir)
+	})
+}
+
+func procPath(pid int, name string) string { return filepath.Join("/proc", strconv.Itoa(pid), name) }
+
+func leadsInto(link, dir string) bool {
+	target, err := os.Readlink(link)
+	return err == nil && strings.HasPrefix(target, dir+"/")
 }
