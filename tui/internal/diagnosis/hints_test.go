@@ -209,3 +209,18 @@ func TestHintsWork(t *testing.T) {
 		t.Run(h.name, func(t *testing.T) { simulate(t, playground(t, h.topology), h.test) })
 	}
 }
+
+func TestHintForANodeWithANewIDWorks(t *testing.T) {
+	testset.All.Only(t)
+	simulate(t, playground(t, cluster), func(p patient) {
+		oldID := p.Expand("{id:node-5}")
+		p.play("wait 3s | node-5> CLUSTER RESET HARD")
+		c := p.awaitCause("stranger")
+		p.followHint(c, "node-5> <CLUSTER MEET> {host:node-1} {port:node-1} | wait 5s")
+		for _, id := range []string{"node-1", "node-2", "node-3", "node-4", "node-6"} {
+			p.followHint(c, id+"> <CLUSTER FORGET> "+oldID)
+		}
+		p.play("node-5> CLUSTER REPLICATE {id:node-1}")
+		p.awaitWrites()
+	})
+}

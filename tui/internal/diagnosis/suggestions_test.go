@@ -73,6 +73,30 @@ func TestSuggestedPromotionByHand(t *testing.T) {
 	})
 }
 
+// confirmations sends the master a write and WAIT, and returns how many replicas have confirmed the write.
+func (p patient) confirmations(master string) int64 {
+	conn := p.Lab().Node(master).Client().Conn()
+	defer conn.Close()
+	conn.Set(p.t.Context(), "mine", 1, 0)
+	count, err := conn.Wait(p.t.Context(), 2, 500*time.Millisecond).Result()
+	if err != nil {
+		p.t.Fatal(err)
+	}
+	return count
+}
+
+// The advice after a split brain names WAIT.
+func TestWaitShowsWhichWritesASplitBrainLoses(t *testing.T) {
+	testset.All.Only(t)
+	inPlayground(t, play.WithShortTimeout("sentinel"), func(p patient) {
+		before := p.confirmations("node-1")
+		p.play("isolate node-1")
+		if after := p.confirmations("node-1"); before != 2 || after != 0 {
+			t.Errorf("WAIT = %d before the split and %d in it, want 2 and 0", before, after)
+		}
+	})
+}
+
 func TestSuggestedSplitBrain(t *testing.T) {
 	testset.All.Only(t)
 	for name, readingTime := range map[string]string{"a quick reader": "15s", "a slow reader": "90s"} {
