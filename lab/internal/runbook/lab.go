@@ -42,6 +42,8 @@ type sighting struct {
 	dataOffset int64
 	wroteAt    time.Time // when it last took a write as a master
 
+	flushOffset int64 // its offset just after its last flush, or 0
+
 	wasWritable bool             // it has had replica-read-only no
 	waiting     []waitingCommand // that were sent to it since it last answered its clients
 
@@ -131,10 +133,22 @@ func (l *Lab) SeeHost(id string, h Host) {
 	if h.Replied == nil {
 		h.Replied, h.Settings = s.host.Replied, s.host.Settings
 	}
+	s.noteFlush(h.Replied)
 	s.host, s.loads = h, nil
 	s.wasWritable = s.wasWritable || h.Settings["replica-read-only"] == "no"
 	if s.hasEnded && h.Folder != nil {
 		s.loads = s.files.Read(h.Folder, holdings.LayoutOf(h.NextSetting))
+	}
+}
+
+// noteFlush compares a node's new replies with its last ones.
+func (s *sighting) noteFlush(now *Node) {
+	switch {
+	case now == nil:
+	case now.Flushes == 0:
+		s.flushOffset = 0
+	case s.host.Replied == nil || now.Flushes != s.host.Replied.Flushes:
+		s.flushOffset = now.Offset
 	}
 }
 

@@ -3,8 +3,12 @@ package runbook
 import "redislab/lab/internal/holdings"
 
 // covers reports whether the judge of data is sure that a member has every write of another one, once both run. An
-// empty member covers nobody: the learner should hear of a cost before the last keys go, even after a FLUSHALL.
+// empty member covers nobody, and a flushed one nobody who has missed the flush: the learner should hear of a cost
+// before the last copy of some keys goes.
 func (s *scene) covers(m, other *member) bool {
+	if other.Offset < m.last.flushOffset && !s.keepsUpWith(other, m) {
+		return false
+	}
 	held := holdings.InMemory(m.last.NodeView)
 	held.IsCurrent = held.IsCurrent || s.keepsUpWith(m, other)
 	if m.last.hasEnded {

@@ -44,6 +44,11 @@ func (p *pair) killMaster() {
 }
 func (p *pair) write() { p.change(func() { p.m.Offset, p.m.Changes = p.m.Offset+30, p.m.Changes+1 }) }
 
+func (p *pair) flush() {
+	p.write()
+	p.change(func() { p.host.Replied = &runbook.Node{Flushes: 1, Offset: p.m.Offset} })
+}
+
 func (p *pair) giveUpAtFrozen(n *view.NodeView, line string) {
 	p.change(func() { n.State = view.StatePaused })
 	p.SeeGivenUp(n.ID, strings.Fields(line))
@@ -102,6 +107,14 @@ func TestAdviceInALab(t *testing.T) {
 			p.killMaster()
 		}, kinds.MasterDown, "m", "REPLICAOF NO ONE r"},
 		"a cut link": {func(p *pair) { p.cut("m", "r") }, kinds.LinkDown, "r", "heal r"},
+		"a cut has kept a flush away": {func(p *pair) { p.cut("m", "r"); p.flush() },
+			kinds.LinkDown, "r", "heal r: may lose data that only r has"},
+		"a flush came before the cut": {func(p *pair) {
+			p.flush()
+			p.change(func() { p.r.Offset = p.m.Offset })
+			p.cut("m", "r")
+			p.write()
+		}, kinds.LinkDown, "r", "heal r"},
 		"a cut keeps commands away": {func(p *pair) { p.cut("m", rule.ClientEnd) },
 			kinds.Paused, "m", "heal m, CLIENT UNPAUSE m"},
 		"a replica of itself": {func(p *pair) { p.change(func() { p.r.MasterID, p.r.LinkStatus = "r", "down" }) },

@@ -36,7 +36,8 @@ type Node struct {
 
 	HasReplied                bool // the fields below are known
 	Offset, Memory, MaxMemory int64
-	IsLinked                  bool // to its master
+	Flushes                   int64 // calls of FLUSHALL, FLUSHDB and SWAPDB
+	IsLinked                  bool  // to its master
 	History                   History
 	UnlinkedFor               time.Duration
 	NeverLinked               bool // since it started, although it is a replica

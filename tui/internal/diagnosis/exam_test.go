@@ -370,6 +370,7 @@ func (r *run) wasLosingWrites(m *moment) bool {
 var pastFaults = []string{
 	`one-to-one | wait 2s | pause node-2 | kill node-1 | restart node-1`,
 	"sentinel min-replicas-to-write=1 min-replicas-max-lag=2 down-after-milliseconds=15000 | wait 2s | isolate node-1",
+	"one-to-one | wait 3s | isolate node-1 | wait 1s | node-1> FLUSHALL",
 	"single | fill-disk node-1 | node-1> BGSAVE",
 	"single | wait 8s | node-1> PING | pause node-1 | wait 2s | node-1> SHUTDOWN NOSAVE",
 	"sentinel down-after-milliseconds=5000 failover-timeout=10000 replica-priority=0 | wait 8s | kill node-1 | " +

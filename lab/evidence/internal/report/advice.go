@@ -216,6 +216,7 @@ func ForRunbook(n *state.Node) *runbook.Node {
 		CantSave:      s.Info["rdb_last_bgsave_status"] == "err",
 		CantAppend:    s.Info["aof_last_write_status"] == "err" || s.Info["aof_last_bgrewrite_status"] == "err",
 		MaxMemory:     s.Get("maxmemory"),
+		Flushes:       s.Calls("calls", "flushall flushdb swapdb"),
 		IsHandingOver: cmp.Or(s.Info["master_failover_state"], "no-failover") != "no-failover",
 		History: runbook.History{
 			ID: s.Info["master_replid"], FormerID: s.Info["master_replid2"], ForkedAt: s.Get("second_repl_offset"),
