@@ -76,32 +76,41 @@ func (f *forecast) demotesWriter(m *member) bool {
 	return f.takesWrites(m) && (f.follows[m] != nil || promotesReplica)
 }
 
-// lossBy returns the data that the actions lose or may lose. Its text names each node that has such data.
+// lossBy returns the data that the actions lose or may lose. Its text names each node that has such data, or will.
 func (f *forecast) lossBy(actions []Action) Cost {
+	cost, victims := f.storedLossBy(actions)
+	doomed := pick(f.members, func(m *member) bool { return f.mayDoomWrites(m) && !slices.Contains(victims, m) })
+	switch {
+	case len(doomed) == 0:
+	case cost == Cost{}:
+		cost.Text = say.Textf("may lose the writes that %s then accepts, since a failover replaces it",
+			"可能丢失 %s 随后接受的写入，因为故障转移会替换它", listOf(doomed))
+	default:
+		cost.Text = say.Textf("%s, and maybe the next writes to %s", "%s，还可能丢失 %s 随后接受的写入", cost.Text, listOf(doomed))
+	}
+	return cost
+}
+
+// storedLossBy returns the data that nodes have now and may lose by the actions, and those nodes.
+func (f *forecast) storedLossBy(actions []Action) (Cost, []*member) {
 	if command, endangered := f.endangeredBy(actions); command != "" {
 		all := pick(f.members, func(m *member) bool { return slices.Contains(endangered, m) || f.mayOverwrite(m) })
 		return Cost{Text: say.Textf("runs your %s, and may lose data on %s", "会执行你发过的 %s，可能丢失 %s 的数据",
-			command, listOf(all))}
+			command, listOf(all))}, all
 	}
 	victims := pick(f.members, f.mayOverwrite)
 	if count := f.sureLoss(victims); count > 0 {
 		return Cost{Writes: count, Text: say.Textf("loses the %s that only %s has", "会丢失只有 %[2]s 才有的 %[1]s",
-			writes(count), victims[0])}
+			writes(count), victims[0])}, victims
 	}
 	if len(victims) > 0 {
-		return Cost{Text: onlyOn(victims)}
+		return Cost{Text: onlyOn(victims)}, victims
 	}
 	if i := slices.IndexFunc(actions, func(a Action) bool { return a.Verb == RepairAOF }); i >= 0 {
 		return Cost{Text: say.Textf("may lose the writes after the damage in the file of %s",
-			"可能丢失 %s 的文件里损坏位置之后的写入", actions[i].Node)}
+			"可能丢失 %s 的文件里损坏位置之后的写入", actions[i].Node)}, nil
 	}
-	for _, m := range f.members {
-		if f.mayDoomWrites(m) {
-			return Cost{Text: say.Textf("may lose the writes that %s then accepts, since a failover replaces it",
-				"可能丢失 %s 随后接受的写入，因为故障转移会替换它", m)}
-		}
-	}
-	return Cost{}
+	return Cost{}, nil
 }
 
 func writes(count int) say.Text {
@@ -172,7 +181,7 @@ func (f *forecast) mayOverwrite(m *member) bool {
 	}
 	return slices.ContainsFunc(f.heirsOf(m.leader), func(heir *member) bool {
 		isNewMaster := heir != m.leader || heir.last.hasEnded // then even a dead node's copy is doomed
-		syncs := f.willRun(m) && (f.changed[m] || f.changed[heir])
+		syncs := f.willRun(m) && (f.changed[m] || f.changed[heir] || slices.Contains(f.promoted, heir))
 		return heir != m && (isNewMaster || syncs) && !f.covers(heir, m)
 	})
 }
@@ -209,8 +218,23 @@ func (f *forecast) mayDoomWrites(m *member) bool {
 		return staysCutOff || !m.isLeader() || f.mayBeReplaced(m)
 	}
 	isBackForClients := f.changed[m] && (!m.answers() || f.isCutFromClients(m))
+	isShaky := f.suspicionOf(m).Replacing() || len(f.faultsBetween(m, f.votersOf(m)...)) > 0
+	if isShaky && f.freesClientsFor(m) {
+		return true
+	}
 	isUnaware := staysCutOff || (!m.isLeader() && f.mayStillBeUsed(m))
 	return isBackForClients && (isUnaware || f.suspicionOf(m).Replacing())
+}
+
+// freesClientsFor reports whether a cluster's clients, which another shard holds up now, may get to write to a master
+// whose links stay as they are.
+func (f *forecast) freesClientsFor(master *member) bool {
+	isReachable := master.answers() && !f.isCutFromClients(master)
+	return master.now.ClusterMode && isReachable && !f.heals && f.hasFailingLoad()
+}
+
+func (s *scene) hasFailingLoad() bool {
+	return slices.ContainsFunc(s.view.Loads, func(l view.LoadStatus) bool { return l.Without > 0 })
 }
 
 // isCutOff reports whether at least half of the other voters can't reach a master.
@@ -223,8 +247,7 @@ func (s *scene) isCutOff(master *member) bool {
 // mayStillBeUsed reports whether clients may go back to a replaced master. A client of sentinels whose writes still
 // fail may have connections to it.
 func (s *scene) mayStillBeUsed(old *member) bool {
-	isFailing := slices.ContainsFunc(s.view.Loads, func(l view.LoadStatus) bool { return l.Without > 0 })
-	return s.isStillAnnounced(old) || (old.watch != nil && isFailing)
+	return s.isStillAnnounced(old) || (old.watch != nil && s.hasFailingLoad())
 }
 
 // isStillAnnounced reports whether clients may not have heard that a master is replaced. The leader of a failover tells

@@ -371,6 +371,10 @@ var pastFaults = []string{
 	`one-to-one | wait 2s | pause node-2 | kill node-1 | restart node-1`,
 	"sentinel min-replicas-to-write=1 min-replicas-max-lag=2 down-after-milliseconds=15000 | wait 2s | isolate node-1",
 	"one-to-one | wait 3s | isolate node-1 | wait 1s | node-1> FLUSHALL",
+	"sentinel down-after-milliseconds=30000 | wait 1s | sentinel-1> SENTINEL FAILOVER mymaster | wait 4s | " +
+		"node-3> CONFIG SET masterauth old | wait 6s | node-2> REPLICAOF 127.0.0.1 1",
+	"cluster cluster-node-timeout=2000 cluster-require-full-coverage=no min-replicas-to-write=1 min-replicas-max-lag=2 | " +
+		"wait 1s | pause node-1 | wait 12s | node-5> CLUSTER FAILOVER TAKEOVER | wait 1s | delay node-3 * 1s",
 	"single | fill-disk node-1 | node-1> BGSAVE",
 	"single | wait 8s | node-1> PING | pause node-1 | wait 2s | node-1> SHUTDOWN NOSAVE",
 	"sentinel down-after-milliseconds=5000 failover-timeout=10000 replica-priority=0 | wait 8s | kill node-1 | " +
