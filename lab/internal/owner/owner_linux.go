@@ -77,8 +77,8 @@ func writesInto(pid int, dir string) bool {
 	return leadsInto(procPath(pid, "fd/1"), dir) || leadsInto(procPath(pid, "fd/2"), dir)
 }
 
-// isStartingIn reports whether a process works below dir, and has a file there open only for writing. A sentinel's script
-// looks like that between its fork and the redirection of its output. A user's shell, pager or editor doesn't.
+// isStartingIn reports whether a process works below dir, and has a file there open only for writing. A sentinel's
+// script looks like that between its fork and the redirection of its output. A user's shell, pager or editor doesn't.
 func isStartingIn(pid int, dir string) bool {
 	if !leadsInto(procPath(pid, "cwd"), dir) {
 		return false

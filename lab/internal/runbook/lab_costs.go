@@ -86,7 +86,8 @@ func (f *forecast) lossBy(actions []Action) Cost {
 		cost.Text = say.Textf("may lose the writes that %s then accepts, since a failover replaces it",
 			"可能丢失 %s 随后接受的写入，因为故障转移会替换它", listOf(doomed))
 	default:
-		cost.Text = say.Textf("%s, and maybe the next writes to %s", "%s，还可能丢失 %s 随后接受的写入", cost.Text, listOf(doomed))
+		cost.Text = say.Textf("%s, and maybe the next writes to %s", "%s，还可能丢失 %s 随后接受的写入",
+			cost.Text, listOf(doomed))
 	}
 	return cost
 }

@@ -93,8 +93,11 @@ func TestAdviceInALab(t *testing.T) {
 			kinds.Suspended, "m", "resume m"},
 		"a shutdown waits at a frozen replica": {func(p *pair) { p.giveUpAtFrozen(&p.r, "SHUTDOWN NOSAVE") },
 			kinds.Suspended, "r", "resume r"},
-		"a flush has ended with its node": {func(p *pair) { p.useAOF(); p.giveUpAtFrozen(&p.m, "FLUSHALL"); p.killMaster() },
-			kinds.MasterDown, "m", "start m"},
+		"a flush has ended with its node": {func(p *pair) {
+			p.useAOF()
+			p.giveUpAtFrozen(&p.m, "FLUSHALL")
+			p.killMaster()
+		}, kinds.MasterDown, "m", "start m"},
 		"a master without files":      {(*pair).killMaster, kinds.MasterDown, "m", "REPLICAOF NO ONE r"},
 		"a master with all its files": {func(p *pair) { p.useAOF(); p.killMaster() }, kinds.MasterDown, "m", "start m"},
 		"its file says appendonly no": {func(p *pair) { p.useAOF(); p.host.LoadsAOF = false; p.killMaster() },

@@ -17,6 +17,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab/inproc"
+	"redislab/node/freeport"
 	"redislab/node/resp"
 	"redislab/node/testset"
 	"redislab/tui/internal/diagnosis"
@@ -26,7 +27,7 @@ var (
 	examSeeds    = flag.String("seeds", "", "the exam's seeds, as FIRST-LAST")
 	examSchedule = flag.String("schedule", "", "a schedule for the exam, in place of seeds")
 	examBasic    = flag.Bool("basic", false, "draw only faults, wrong settings and healthy work, as earlier exams did")
-	examLogs     = flag.Bool("changes", false, "log each change of the exam's findings, and the events before a false one")
+	examLogs     = flag.Bool("changes", false, "log each change of the findings, and the events before a false one")
 )
 
 const (
@@ -372,9 +373,10 @@ var pastFaults = []string{
 	"sentinel min-replicas-to-write=1 min-replicas-max-lag=2 down-after-milliseconds=15000 | wait 2s | isolate node-1",
 	"one-to-one | wait 3s | isolate node-1 | wait 1s | node-1> FLUSHALL",
 	"sentinel down-after-milliseconds=30000 | wait 1s | sentinel-1> SENTINEL FAILOVER mymaster | wait 4s | " +
-		"node-3> CONFIG SET masterauth old | wait 6s | node-2> REPLICAOF 127.0.0.1 1",
-	"cluster cluster-node-timeout=2000 cluster-require-full-coverage=no min-replicas-to-write=1 min-replicas-max-lag=2 | " +
-		"wait 1s | pause node-1 | wait 12s | node-5> CLUSTER FAILOVER TAKEOVER | wait 1s | delay node-3 * 1s",
+		"node-3> CONFIG SET masterauth old | wait 6s | node-2> REPLICAOF 127.0.0.1 " + freeport.Unused(1),
+	"cluster cluster-node-timeout=2000 cluster-require-full-coverage=no min-replicas-to-write=1 " +
+		"min-replicas-max-lag=2 | wait 1s | pause node-1 | wait 12s | node-5> CLUSTER FAILOVER TAKEOVER | wait 1s | " +
+		"delay node-3 * 1s",
 	"single | fill-disk node-1 | node-1> BGSAVE",
 	"single | wait 8s | node-1> PING | pause node-1 | wait 2s | node-1> SHUTDOWN NOSAVE",
 	"sentinel down-after-milliseconds=5000 failover-timeout=10000 replica-priority=0 | wait 8s | kill node-1 | " +

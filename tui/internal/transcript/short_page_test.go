@@ -94,8 +94,8 @@ func TestAReasonJoinsItsVerdictBeforeAProofIsLeftOut(t *testing.T) {
 }
 
 func TestOnlyAConfirmedGuessGivesWayToThePagesStart(t *testing.T) {
-	const outcome = "It is 2. · Why.|✓ one · the lab's events → 1"
-	for tone, want := range map[Tone]string{Good: "a|" + outcome, Warning: "It is 2.|Why.|✓ one · the lab's events → 1"} {
+	const check = "|✓ one · the lab's events → 1"
+	for tone, want := range map[Tone]string{Good: "a|It is 2. · Why." + check, Warning: "It is 2.|Why." + check} {
 		l, f := logOf("a"), frame(3)
 		f.Markdown = widget.NewMarkdown(f.Theme)
 		l.Add(Guess{Message{Text: kit.T("You said: 2", "")}})

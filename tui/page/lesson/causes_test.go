@@ -55,7 +55,8 @@ func TestTabOffersNoRepairThatRunsAGivenUpFlush(t *testing.T) {
 			l.enterLine("PING", time.Second) // the prompt has a connection then
 			l.enterLine("@lab "+c.fault, 10*time.Second)
 			l.wantShown("with tab: @lab "+c.repair, true)
-			l.enterLine(strings.Replace(c.line, "PORT", fmt.Sprint(l.session.Lab().Node("node-1").Port()), 1), time.Second)
+			port := fmt.Sprint(l.session.Lab().Node("node-1").Port())
+			l.enterLine(strings.Replace(c.line, "PORT", port, 1), time.Second)
 			l.press("esc")
 			l.wantShown("with tab", false)
 			l.watch(3 * time.Second)
