@@ -76,7 +76,7 @@ func TestSuggestedPromotionByHand(t *testing.T) {
 // confirmations sends the master a write and WAIT, and returns how many replicas have confirmed the write.
 func (p patient) confirmations(master string) int64 {
 	conn := p.Lab().Node(master).Client().Conn()
-	defer conn.Close()
+	defer func() { _ = conn.Close() }()
 	conn.Set(p.t.Context(), "mine", 1, 0)
 	count, err := conn.Wait(p.t.Context(), 2, 500*time.Millisecond).Result()
 	if err != nil {
