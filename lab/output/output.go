@@ -256,7 +256,7 @@ func writeAndClose(file *os.File, text string) error {
 
 // probe returns the error of creating a file in the folder of path.
 func probe(path string) error {
-	temp, err := createBeside(path, 0)
+	temp, err := files.NewReplacement(path, files.ReplaceOptions{TempPrefix: tempPrefix})
 	if err != nil {
 		return err
 	}

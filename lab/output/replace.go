@@ -1,8 +1,7 @@
 package output
 
 import (
-	"crypto/rand"
-	"errors"
+	"bytes"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -16,47 +15,10 @@ import (
 const tempPrefix = ".redislab-temp-"
 
 // Replace writes a file so that a crash, a power cut or a full disk leaves either its old content or the new one.
-// It doesn't look at what it replaces. A perm of 0 leaves the mode to the umask.
+// It doesn't look at what it replaces. The file gets exactly perm, so pass 0 to leave the mode to the umask.
 func Replace(path string, data []byte, perm fs.FileMode) error {
-	temp, err := createBeside(path, perm)
-	if err != nil {
-		return err
-	}
-	if perm != 0 {
-		_ = temp.Chmod(perm) // some file systems have no permissions
-	}
-	_, err = temp.Write(data)
-	if err == nil {
-		err = syncFile(temp)
-	}
-	if err = errors.Join(err, temp.Close()); err == nil { // Windows can't rename an open file
-		err = files.Rename(temp.Name(), path)
-	}
-	if err != nil {
-		_ = files.Remove(temp.Name()) // the first error says more
-		return err
-	}
-	if dir, err := os.Open(filepath.Dir(path)); err == nil {
-		_ = errors.Join(dir.Sync(), dir.Close()) // not every system can sync a folder
-	}
-	return nil
-}
-
-// syncFile syncs a file, if its file system can.
-func syncFile(f *os.File) error {
-	if err := f.Sync(); !errors.Is(err, errors.ErrUnsupported) {
-		return err
-	}
-	return nil
-}
-
-// createBeside creates a temporary file in the folder of path.
-func createBeside(path string, perm fs.FileMode) (*os.File, error) {
-	if perm == 0 {
-		perm = 0o666
-	}
-	dir, _ := filepath.Split(path)
-	return os.OpenFile(dir+tempPrefix+rand.Text(), os.O_WRONLY|os.O_CREATE|os.O_EXCL, perm)
+	opts := files.ReplaceOptions{Perm: perm, IgnoreUmask: true, TempPrefix: tempPrefix}
+	return files.Replace(path, bytes.NewReader(data), opts)
 }
 
 // RemoveUnfinished removes what programs have left in a folder when they were killed during [Replace]. It spares files

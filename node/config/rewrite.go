@@ -1,6 +1,7 @@
 package config
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -189,45 +190,18 @@ func (s *Set) rewriteFile(change func(old []byte) []byte) error {
 	return nil
 }
 
-// ReplaceFile writes change(old content) to a new file beside path and renames that to path. A missing file counts as empty. The
-// new file has the permissions of the old one, because it may contain passwords. With noSync it need not survive a power failure.
-func ReplaceFile(path string, noSync bool, change func(old []byte) []byte) (err error) {
+// ReplaceFile replaces a file with change(old content). A missing file counts as empty. The file may contain passwords,
+// so it gains no permission, and loses those that the umask forbids. With noSync it need not survive a power failure.
+func ReplaceFile(path string, noSync bool, change func(old []byte) []byte) error {
 	old, err := os.ReadFile(path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	mode := fs.FileMode(0o644)
+	opts := files.ReplaceOptions{Perm: 0o644, TempPrefix: filepath.Base(path) + ".", NoSync: noSync}
 	if info, err := os.Stat(path); err == nil {
-		mode = info.Mode().Perm()
+		opts.Perm = info.Mode().Perm()
 	}
-	tmp, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".*")
-	if err != nil {
-		return err
-	}
-	defer func() {
-		if err != nil {
-			tmp.Close() // a second Close only returns an error
-			files.Remove(tmp.Name())
-		}
-	}()
-	if _, err = tmp.Write(change(old)); err != nil {
-		return err
-	}
-	if err = tmp.Chmod(mode); err != nil {
-		return err
-	}
-	if !noSync {
-		if err = tmp.Sync(); err != nil {
-			return err
-		}
-	}
-	if err = tmp.Close(); err != nil {
-		return err
-	}
-	if err = files.Rename(tmp.Name(), path); err != nil || noSync {
-		return err
-	}
-	return files.SyncDir(filepath.Dir(path))
+	return files.Replace(path, bytes.NewReader(change(old)), opts)
 }
 
 // SentinelLine is a "sentinel …" line to write. A Default one is written only if the file has a line of its kind already. The

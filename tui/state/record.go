@@ -128,7 +128,7 @@ func repairRecord(path string) error {
 		return err
 	}
 	if text := repaired(data); !bytes.Equal(text, data) {
-		return output.Replace(path, text, 0o644)
+		return output.Replace(path, text, 0)
 	}
 	return nil
 }

@@ -50,7 +50,7 @@ func IsDiskFull(err error) bool {
 	return code == syscall.ENOSPC || code == syscall.EDQUOT || runtime.GOOS == "windows" && (code == handleDiskFull || code == diskFull)
 }
 
-// ReplaceFile replaces a file that everybody may read, now or as soon as possible.
+// ReplaceFile replaces a file that holds no secret, now or as soon as possible.
 func (b *WriteQueue) ReplaceFile(path string, content []byte) {
 	_ = b.add(path, func(u *pendingWrite) { u.content = content }) // Changed has the error
 }
@@ -173,7 +173,7 @@ func (u *pendingWrite) perm() fs.FileMode {
 	if u.changes != nil {
 		return 0o600
 	}
-	return 0o644
+	return 0 // left to the umask
 }
 
 // encodeAttempts returns the attempts as lines of a record.

@@ -44,10 +44,7 @@ func rewriteSubnet(args []string, now string) error {
 		return line
 	})
 	if moved != string(text) {
-		err := os.WriteFile(file+".moved", []byte(moved), 0o600)
-		if err == nil {
-			err = files.Rename(file+".moved", file)
-		}
+		err := files.Replace(file, strings.NewReader(moved), files.ReplaceOptions{Perm: files.Private})
 		if err != nil {
 			return fmt.Errorf("%s has changed from %s to %s, but the addresses in %s cannot be updated: %w", subnetEnv, before, now, file, err)
 		}

@@ -11,7 +11,6 @@ import (
 	"redislab/node/cluster"
 	"redislab/node/files"
 	"redislab/node/option"
-	"redislab/node/persist"
 	"redislab/node/process"
 	"redislab/node/syserr"
 	"redislab/node/version"
@@ -78,13 +77,13 @@ func (f *clusterFile) save(out cluster.Save) error {
 	if !out.Sync {
 		return f.overwrite(out.Text)
 	}
-	file, err := os.CreateTemp(filepath.Dir(f.path), filepath.Base(f.path)+".tmp-*")
+	opts := files.ReplaceOptions{Perm: 0o644, TempPrefix: filepath.Base(f.path) + ".tmp-", NoSync: f.noSync}
+	file, err := files.NewReplacement(f.path, opts)
 	if err != nil {
 		return fmt.Errorf("Could not open temp cluster config file: %w", syserr.Plain(err))
 	}
 	if err := f.replace(file, out.Text); err != nil {
-		file.Close()
-		files.Remove(file.Name())
+		file.Discard()
 		return err
 	}
 	f.size = len(out.Text)
@@ -92,7 +91,7 @@ func (f *clusterFile) save(out cluster.Save) error {
 		return f.lock()
 	}
 	f.close()
-	f.lockedFile = file
+	f.lockedFile = file.File
 	return nil
 }
 
@@ -119,27 +118,25 @@ func (f *clusterFile) overwrite(text []byte) error {
 
 // replace writes the new file and puts it in the place of the old one. It locks the new file before that, so that
 // no other node can take it. Where open files can't be renamed, it closes both, and the caller must lock the file again.
-func (f *clusterFile) replace(file *os.File, text []byte) error {
-	if err := errors.Join(file.Chmod(0o644), process.Lock(file)); err != nil {
+func (f *clusterFile) replace(file *files.Replacement, text []byte) error {
+	if err := process.Lock(file.File); err != nil {
 		return fmt.Errorf("preparing the new cluster config file: %w", err)
 	}
 	if _, err := file.Write(text); err != nil {
 		return fmt.Errorf("Failed after writing to the cluster config file: %w", syserr.Plain(err))
 	}
-	if !f.noSync {
-		if err := file.Sync(); err != nil {
-			return fmt.Errorf("Could not sync tmp cluster config file: %w", syserr.Plain(err))
-		}
+	if err := file.Sync(); err != nil {
+		return fmt.Errorf("Could not sync tmp cluster config file: %w", syserr.Plain(err))
 	}
 	if files.Strict() {
-		process.Unlock(file)
+		process.Unlock(file.File)
 		file.Close()
 		f.close()
 	}
-	if err := files.Rename(file.Name(), f.path); err != nil {
+	if err := file.Rename(); err != nil {
 		return fmt.Errorf("Could not rename tmp cluster config file: %w", syserr.Plain(err))
 	}
-	if err := (persist.OS{NoSync: f.noSync}).SyncDir(filepath.Dir(f.path)); err != nil {
+	if err := file.SyncDir(); err != nil {
 		return fmt.Errorf("Could not sync cluster config file dir: %w", syserr.Plain(err))
 	}
 	return nil

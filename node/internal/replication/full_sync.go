@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"sync/atomic"
@@ -391,10 +390,11 @@ func openRefCountedFile(path string, users int) (*refCountedFile, error) {
 func (f *refCountedFile) useCopy() error {
 	original := f.File
 	defer original.Close()
-	var err error
-	if f.File, err = storage.CreateTempFile(filepath.Dir(f.path), filepath.Base(f.path)); err != nil {
+	temp, err := storage.CreateTempFile(f.path, files.Private)
+	if err != nil {
 		return err
 	}
+	f.File = temp.File
 	if _, err = io.Copy(f.File, original); err != nil {
 		f.close()
 	}

@@ -30,8 +30,8 @@ const checksBeforeFlushSince = version.Valkey91
 // receiveSnapshot receives the RDB into a file and replaces the data set with it.
 func (l *masterLink) receiveSnapshot(sameHistory bool) error {
 	tmp, usedMark, err := l.receiveToTempFile()
-	if tmp != "" {
-		defer files.Remove(tmp) // unless it has become dbfilename
+	if tmp != nil {
+		defer tmp.Discard() // unless it has become dbfilename
 	}
 	if l.rep.Version.Behaves(checksBeforeFlushSince) && (err == nil || errors.Is(err, rdb.ErrVersion)) {
 		l.rep.Noticef("Loading the RDB and finalizing primary-replica sync...")
@@ -61,20 +61,20 @@ func (l *masterLink) adoptHistory(usedMark bool, db int) {
 	}
 }
 
-// receiveToTempFile stores the RDB in a temporary file and returns its name. usedMark means that the transfer ended with a mark (diskless)
-// rather than at a given length. The file is valid if there is no error. The caller removes it.
-func (l *masterLink) receiveToTempFile() (tmp string, usedMark bool, err error) {
+// receiveToTempFile stores the RDB in a temporary file, and returns that closed. The file is valid if there is no
+// error; the caller discards it. usedMark means that the transfer ended with a mark (diskless), not at a given length.
+func (l *masterLink) receiveToTempFile() (tmp *files.Replacement, usedMark bool, err error) {
 	head, standIn, err := l.receiveStandIn()
 	if err != nil {
-		return "", false, err
+		return nil, false, err
 	}
 	mark, size, err := l.parseBulkHeader(head)
 	if err != nil {
-		return "", false, err
+		return nil, false, err
 	}
 	out, err := l.createTemp()
 	if err != nil {
-		return "", false, err
+		return nil, false, err
 	}
 	defer out.Close()
 	handler := l.rdbCheck
@@ -101,7 +101,7 @@ func (l *masterLink) receiveToTempFile() (tmp string, usedMark bool, err error) 
 	if err == nil {
 		err = out.Sync()
 	}
-	return out.Name(), mark != "", err
+	return out, mark != "", err
 }
 
 func (l *masterLink) logReceiving(streamed bool, size int64) {
@@ -151,7 +151,7 @@ func (l *masterLink) loadError(err error, fromMemory bool) error {
 }
 
 // createTemp creates the file that receives the RDB. closeMasterLink removes the file when the link is given up.
-func (l *masterLink) createTemp() (*os.File, error) {
+func (l *masterLink) createTemp() (*files.Replacement, error) {
 	if err := l.rep.Disk.CheckDiskSpace(); err != nil {
 		return nil, l.rep.replErrorf("Opening the temp file needed for MASTER <-> REPLICA synchronization: %w", syserr.Plain(err))
 	}
@@ -159,7 +159,7 @@ func (l *masterLink) createTemp() (*os.File, error) {
 		return nil, err
 	}
 	defer l.rep.Leave()
-	out, err := storage.CreateTempFile(l.dir, l.dbfile)
+	out, err := storage.CreateTempFile(filepath.Join(l.dir, l.dbfile), storage.ReceivedRDBPerm)
 	if err != nil {
 		return nil, l.rep.replErrorf("Opening the temp file needed for MASTER <-> REPLICA synchronization: %w", syserr.Plain(err))
 	}
@@ -259,7 +259,7 @@ func (l *masterLink) receiveUntilEOFMark(out io.Writer, mark string, read int64)
 }
 
 // loadReceived loads the received file. done runs under the lock as soon as the last key is stored.
-func (l *masterLink) loadReceived(tmp string, sameHistory bool, done func(db int)) error {
+func (l *masterLink) loadReceived(tmp *files.Replacement, sameHistory bool, done func(db int)) error {
 	rep := l.rep
 	path := filepath.Join(l.dir, l.dbfile)
 	release := sync.OnceFunc(files.Hold(path))
@@ -310,14 +310,18 @@ func (l *masterLink) loadReceived(tmp string, sameHistory bool, done func(db int
 
 // openReceived renames the received file to path, unless it is not to be kept, and opens it. The caller holds the lock, so that no save
 // replaces the file in between.
-func (l *masterLink) openReceived(tmp, path string, discard bool) (*os.File, error) {
+func (l *masterLink) openReceived(tmp *files.Replacement, path string, discard bool) (*os.File, error) {
 	l.rep.Disk.CloseSnapshot() // it would replace the new file with the old data
 	if discard {
-		defer files.Unlink(tmp)
-		return os.Open(tmp)
+		defer files.Unlink(tmp.Name())
+		return os.Open(tmp.Name())
 	}
-	if err := files.Rename(tmp, path); err != nil {
+	if err := tmp.Rename(); err != nil {
 		return nil, l.rep.replErrorf("Failed trying to rename the temp DB into %s in MASTER <-> REPLICA synchronization: %w", path, syserr.Plain(err))
+	}
+	if err := tmp.SyncDir(); err != nil {
+		const failed = "Failed trying to sync DB directory %s in MASTER <-> REPLICA synchronization: %w"
+		return nil, l.rep.replErrorf(failed, path, syserr.Plain(err))
 	}
 	return os.Open(path)
 }

@@ -3,21 +3,16 @@ package storage
 import (
 	"cmp"
 	"errors"
-	"fmt"
-	"io"
 	"os"
-	"path/filepath"
 	"strconv"
 	"strings"
 
 	"redislab/node/command"
 	"redislab/node/data"
 	"redislab/node/event"
-	"redislab/node/files"
 	"redislab/node/internal/core"
 	"redislab/node/persist"
 	"redislab/node/rdb"
-	"redislab/node/syserr"
 )
 
 func (disk *Disk) progress() (done, total int64) {
@@ -114,53 +109,6 @@ func (disk *Disk) CloseSnapshot() {
 	if r := disk.runningSnapshot; r != nil {
 		r.Abort()
 	}
-}
-
-// runWithLockHeld is the place function of SaveFileAtomically for callers that hold the lock throughout.
-func runWithLockHeld(rename func() error) error { return rename() }
-
-// CreateTempFile creates a temporary file in dir that is going to replace the file `name`.
-func CreateTempFile(dir, name string) (*os.File, error) {
-	return os.CreateTemp(dir, tempFilePrefix(name)+"*.rdb")
-}
-
-func tempFilePrefix(name string) string { return fmt.Sprintf("temp-%d-%s.", os.Getpid(), name) }
-
-// RemoveStaleTempFiles removes the temporary files that a killed process left, if it had our process ID. In a container the ID is always
-// 1, so the files would pile up.
-func (disk *Disk) RemoveStaleTempFiles() {
-	entries, _ := os.ReadDir(disk.Dir()) // an unreadable folder is reported when the node writes to it
-	for _, f := range entries {
-		if strings.HasPrefix(f.Name(), tempFilePrefix(disk.Directives.String("dbfilename"))) {
-			_ = files.Remove(disk.FilePath(f.Name()))
-		}
-	}
-}
-
-// SaveFileAtomically lets write fill a temporary file in dir and then renames it to name. place decides whether and when to rename it.
-func SaveFileAtomically(dir, name string, write func(io.Writer) error, place func(rename func() error) error) error {
-	f, err := CreateTempFile(dir, name)
-	if err != nil {
-		return fmt.Errorf("Failed opening the temp RDB file in %s for saving: %w", dir, syserr.Plain(err))
-	}
-	err = write(f)
-	if err == nil {
-		err = f.Chmod(0o644)
-	}
-	if err == nil {
-		err = f.Sync()
-	}
-	err = cmp.Or(err, f.Close())
-	if err == nil {
-		path := filepath.Join(dir, name)
-		defer files.Hold(path)()
-		err = place(func() error { return files.Rename(f.Name(), path) })
-	}
-	if err != nil {
-		files.Remove(f.Name())
-		return fmt.Errorf("Write error saving DB on disk: %w", err)
-	}
-	return nil
 }
 
 // bgsave starts a save in the background. The caller holds the lock.

@@ -178,11 +178,11 @@ func (w *Workspace) backUp(edition practice.Edition) (dir string, err error) {
 	return dir, nil
 }
 
-// mode returns a file's permissions, or those for a new file.
+// mode returns a file's permissions, or 0 for a new file, whose mode is left to the umask.
 func (w *Workspace) mode(name string) fs.FileMode {
 	info, err := os.Stat(filepath.Join(w.Dir, name))
 	if err != nil {
-		return 0o644
+		return 0
 	}
 	return info.Mode().Perm()
 }

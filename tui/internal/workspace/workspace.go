@@ -113,7 +113,7 @@ func (w *Workspace) addMissingFiles(edition practice.Edition) error {
 		if _, err := os.Lstat(path); !errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
-		if err := output.Replace(path, []byte(files[name]), 0o644); err != nil {
+		if err := output.Replace(path, []byte(files[name]), 0); err != nil {
 			return err
 		}
 	}
@@ -227,7 +227,7 @@ func (w *Workspace) readLines(name string) []string {
 func (w *Workspace) writeLines(name string, lines []string) error {
 	slices.Sort(lines)
 	text := strings.Join(slices.Compact(lines), "\n") + "\n"
-	return output.Replace(filepath.Join(w.Dir, name), []byte(text), 0o644)
+	return output.Replace(filepath.Join(w.Dir, name), []byte(text), 0)
 }
 
 func splitLines(text string) []string {
