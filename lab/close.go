@@ -40,7 +40,7 @@ func (l *Lab) Close() error {
 	errs := []error{slips}
 	for _, n := range nodes {
 		if l.KeepsDir() && !n.spec.Sentinel && n.instance() != nil && !n.isRunning() {
-			leaveNote(n, nil)
+			leaveNote(n, farewell{})
 		}
 	}
 	isPaused := func(n *Node) bool { return n.State() == StatePaused }

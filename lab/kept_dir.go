@@ -4,11 +4,15 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
+	"time"
 
 	"redislab/lab/internal/holdings"
 	"redislab/lab/internal/keptdir"
+	"redislab/lab/internal/lists"
 	"redislab/lab/internal/nodeconf"
+	"redislab/lab/say"
 	"redislab/lab/view"
 )
 
@@ -25,29 +29,90 @@ func lockFolders(l *Lab, specs ...NodeSpec) error {
 	return nil
 }
 
-// protectKeptData keeps the nodes' first start from erasing writes that only one of them has. Call it when they have
-// their nodes.conf, but still their old configuration files.
-func protectKeptData(l *Lab) error {
-	if !l.KeepsDir() {
+// keptNodes describes the nodes that are about to start. Call it when they have their nodes.conf, but still their old
+// configuration files.
+func keptNodes(l *Lab) []keptdir.Node {
+	conf, follows := l.conf(), mastersAtStart(l)
+	return lists.Map(l.Nodes(), func(n *Node) keptdir.Node {
+		settings := nodeconf.ParseSettings(conf.Config(n.conf(), nodeconf.Start{}), nil)
+		return keptdir.Node{
+			ID: n.ID(), Folder: dataFolder(n, settings), Version: n.Version(),
+			Master: follows.TopOf(n.ID()), WasWritable: wasWritable(n), IgnoresFiles: n.spec.Sentinel,
+		}
+	})
+}
+
+// restoreInKeptDir begins at the lab's moment, which replaces the nodes' files.
+func restoreInKeptDir(ctx context.Context, l *Lab, t Topology) error {
+	var nodes []keptdir.Node
+	for _, s := range slices.Concat(t.Nodes, l.startMoment.state.Roster.initialNodes()) {
+		if !slices.ContainsFunc(nodes, func(n keptdir.Node) bool { return n.ID == s.ID }) {
+			folder := keptdir.Folder{Path: filepath.Join(l.dir, s.ID), Layout: holdings.LayoutOf(s.Setting)}
+			nodes = append(nodes, keptdir.Node{ID: s.ID, Folder: folder, IgnoresFiles: true})
+		}
+	}
+	if err := setDataAside(l, nodes); err != nil {
+		return err
+	}
+	if err := l.restoreParts(ctx, l.startMoment); err != nil {
+		return err
+	}
+	return reviewKeptData(ctx, l)
+}
+
+// setDataAside copies the data files that a start could overwrite, until reviewKeptData has seen their data served.
+func setDataAside(l *Lab, nodes []keptdir.Node) error {
+	start, notices, err := keptdir.SetAside(l.dir, nodes)
+	l.starting.keptData = start
+	publishKeptData(l, notices)
+	return err
+}
+
+// reviewKeptData drops the copy of setDataAside, or keeps it and says what the masters lack.
+func reviewKeptData(ctx context.Context, l *Lab) error {
+	if l.starting.keptData == nil {
 		return nil
 	}
-	conf, follows := l.conf(), mastersAtStart(l)
-	var nodes []keptdir.Node
-	for _, n := range l.Nodes() {
-		if n.spec.Sentinel {
-			continue
-		}
-		settings := nodeconf.ParseSettings(conf.Config(n.conf(), nodeconf.Start{}), nil)
-		nodes = append(nodes, keptdir.Node{
-			ID: n.ID(), Folder: dataFolder(n, settings), Version: n.Version(),
-			Master: follows.TopOf(n.ID()), WasWritable: wasWritable(n),
-		})
+	v, err := awaitSettledRoles(ctx, l)
+	if err != nil {
+		return err
 	}
-	notices, err := keptdir.Protect(l.dir, nodes)
+	served := keptdir.Served{Now: l.Clock().Now}
+	for _, n := range l.Nodes() {
+		conn := n.readerConn()
+		defer conn.Close()
+		if m, ok := keptdir.AskMaster(ctx, v.Node(n.ID()), conn.Do); ok {
+			served.Masters = append(served.Masters, m)
+		}
+	}
+	notices, err := l.starting.keptData.Review(ctx, served)
+	publishKeptData(l, notices)
+	return err
+}
+
+// roleTimeout is how long the nodes get to agree on their roles, once they have loaded their data.
+const roleTimeout = 8 * time.Second
+
+// awaitSettledRoles waits until the start can take no more keys from the masters. Nodes that never agree only delay it.
+func awaitSettledRoles(ctx context.Context, l *Lab) (v View, err error) {
+	loadedAt := time.Now()
+	err = l.life.WaitUntilMet(ctx, say.Textf("the start is not complete", "启动尚未完成"), func() []say.Text {
+		v = l.freshView()
+		if slices.ContainsFunc(v.Nodes, func(n NodeView) bool { return n.Answers() && n.LoadedPercent > 0 }) {
+			loadedAt = time.Now()
+		}
+		if time.Since(loadedAt) > roleTimeout {
+			return nil
+		}
+		return keptdir.Unsettled(v)
+	})
+	return v, err
+}
+
+func publishKeptData(l *Lab, notices []keptdir.Notice) {
 	for _, notice := range notices {
 		l.publishEvent(notice.Node, view.EventKeptData, notice.Text, nil)
 	}
-	return err
 }
 
 // logKeptData tells a test what the start has done with the data in a kept folder.
@@ -80,52 +145,4 @@ func dataFolder(n *Node, settings nodeconf.Settings) keptdir.Folder {
 		path = filepath.Join(n.dir, path)
 	}
 	return keptdir.Folder{Path: path, Layout: holdings.LayoutOf(settings.Value)}
-}
-
-// lastWords is what a node says just before its lab ends it.
-type lastWords map[string]string
-
-// askLastWords returns nil if the node doesn't answer.
-func askLastWords(n *Node) lastWords {
-	ctx, cancel := context.WithTimeout(context.Background(), refreshTimeout)
-	defer cancel()
-	conn := n.readerConn()
-	defer conn.Close()
-	replies, err := conn.Do(ctx, []string{"INFO"})
-	if err != nil || replies[0].Err() != nil {
-		return nil
-	}
-	return view.ParseInfo(replies[0].Text)
-}
-
-func (w lastWords) cantAppend() bool { return w["aof_last_write_status"] == "err" }
-
-// leaveNote tells the next start how far a node that has ended had got. Without last words, its files must say that.
-func leaveNote(n *Node, words lastWords) {
-	n.lab.syncNodeFiles()
-	folder := dataFolder(n, n.startSettings(nil))
-	var seen NodeView
-	seen.ReadInfo(words, nil)
-	memory := holdings.InMemory(seen)
-	if words == nil || words.cantAppend() || memory.MayHaveMore {
-		memory = folder.Loads()
-	} else {
-		folder.UsesAOF = words["aof_enabled"] == "1"
-	}
-	memory.IsWritable = seen.Role != Master && (acceptsOwnWrites(n, words) || wasWritable(n))
-	folder.WriteNote(memory)
-}
-
-// leaveNoteInCopy is leaveNote for the copy of a node's files that CopyData has put into path.
-func leaveNoteInCopy(n *Node, path string, hasFreshSnapshot bool) {
-	original := dataFolder(n, n.startSettings(nil))
-	copied := keptdir.Folder{Path: path, Layout: original.Layout}
-	var memory holdings.Copy
-	if hasFreshSnapshot {
-		memory = copied.Saved()
-	} else {
-		memory = original.Loads()
-	}
-	memory.IsWritable = wasWritable(n)
-	copied.WriteNote(memory)
 }

@@ -69,7 +69,7 @@ func TestReopeningKeepsTheKeys(t *testing.T) {
 		"a slow first AOF": {"single appendonly=yes" + noSaves, slowFirstAOF("2000000"), false, "v", ""},
 		"a cluster":        {"cluster:3,1", "@node-2 SET k v; wait 1s; kill node-2", false, "v", fromMaster},
 		"two histories": {"one-to-one", set + "cut node-1 node-2; kill node-1; restart node-1; @node-1 SET j v",
-			false, "", "its files are saved in"},
+			false, "", `node-2 had data that the masters lack, in dump.rdb (missing: "k")`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inproc.Bubble(t, func(t *testing.T) {

@@ -6,16 +6,13 @@ import (
 	"os"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
-	"redislab/lab/internal/adminconn"
 	"redislab/lab/internal/holdings"
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/members"
 	"redislab/lab/say"
 	"redislab/lab/view"
-	"redislab/node/rdb"
 )
 
 // checkHoldsNoLastCopy returns an error unless all that a data node has is known to be on a healthy master too.
@@ -123,44 +120,18 @@ func runningWith(ctx context.Context, n *Node, info map[string]string) holdings.
 	return r
 }
 
-// liveContents reads keys from a running node.
+// liveContents reads keys from a running node. n may be nil.
 func liveContents(ctx context.Context, n *Node) holdings.Contents {
-	const keysPerBatch = 500
+	if n == nil {
+		return nil
+	}
 	return func(wanted []holdings.Key) (holdings.Digests, error) {
-		if n == nil || wanted == nil {
-			return nil, errors.ErrUnsupported
-		}
 		conn := n.readerConn()
 		defer conn.Close()
-		digests := holdings.Digests{}
-		for batch := range slices.Chunk(wanted, keysPerBatch) {
-			if err := addDigests(ctx, conn, batch, digests); err != nil {
-				return nil, err
-			}
-		}
-		return digests, nil
+		return holdings.LiveContents(func(commands ...[]string) ([]Reply, error) {
+			ctx, cancel := context.WithTimeout(ctx, queryTimeout)
+			defer cancel()
+			return conn.Do(ctx, commands...)
+		}, n.spec.Cluster)(wanted)
 	}
-}
-
-// addDigests leaves out the keys that it can't read.
-func addDigests(ctx context.Context, conn *adminconn.Conn, keys []holdings.Key, digests holdings.Digests) error {
-	var commands [][]string
-	for _, key := range keys {
-		commands = append(commands,
-			[]string{"SELECT", strconv.Itoa(key.DB)}, []string{"DUMP", key.Name}, []string{"PEXPIRETIME", key.Name})
-	}
-	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
-	defer cancel()
-	replies, err := conn.Do(ctx, commands...)
-	if err != nil {
-		return err
-	}
-	for i, key := range keys {
-		selected, dump, expiry := replies[3*i], replies[3*i+1], replies[3*i+2]
-		value, err := rdb.DecodeDump([]byte(dump.Text))
-		if err == nil && selected.Err() == nil {
-			digests.Add(key, value, expiry.Int)
-		}
-	}
-	return nil
 }

@@ -36,7 +36,7 @@ func endWithLastSave(n *Node, inst Instance) error {
 		}
 		n.dontWaitForReplicas()
 	}
-	words := askLastWords(n)
+	end := beginFarewell(n)
 	n.process.SetEnded(StateKilled, true)
 	ctx, cancel := context.WithTimeout(context.Background(), saveTimeout)
 	defer cancel()
@@ -47,17 +47,18 @@ func endWithLastSave(n *Node, inst Instance) error {
 			saveErr = say.Errorf("it hasn't finished its first append-only file", "它还没有写完第一个 AOF")
 			break
 		}
-		words = askLastWords(n)
+		end = beginFarewell(n)
 		saveErr = stopUnlessRefused(ctx, n, inst)
 	}
 	if err := killInstance(n, inst); err != nil {
 		return err
 	}
-	leaveNote(n, words)
+	end.hasFailed = saveErr != nil
+	leaveNote(n, end)
 	switch {
 	case saveErr != nil:
 		return newSaveError(n, saveErr)
-	case words.cantAppend():
+	case end.words.cantAppend():
 		return newSaveError(n, say.Errorf("it can't write its append-only file", "它无法写入 AOF"))
 	}
 	return nil

@@ -113,6 +113,14 @@ func (r *savedRoster) withInitialSpecs(t Topology) Topology {
 	return t
 }
 
+// initialNodes returns nil if r is nil.
+func (r *savedRoster) initialNodes() []NodeSpec {
+	if r == nil {
+		return nil
+	}
+	return r.Initial.Nodes
+}
+
 // restore gives the removed nodes of the initial topology an address and a folder, outside the lab. r may be nil.
 func (r *savedRoster) restore(ctx context.Context, l *Lab, present Topology) error {
 	if r == nil {

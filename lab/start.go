@@ -14,6 +14,7 @@ import (
 
 	"redislab/lab/internal/certs"
 	"redislab/lab/internal/filelimit"
+	"redislab/lab/internal/keptdir"
 	"redislab/lab/internal/orchestrate"
 	"redislab/lab/internal/owner"
 	"redislab/lab/internal/startup"
@@ -32,9 +33,9 @@ type Option func(*Lab)
 // sentinels or a cluster had chosen. If it asks for the same nodes, it has what new-node and remove-node made of them.
 // It can't start while a running lab uses the folder of one of its nodes.
 //
-// If a start would erase writes that only a replica has, it first copies that node's files to the subfolder
-// before-start. A master that is only behind its replica then starts with the replica's data. An event of the kind
-// [view.EventKeptData] says so.
+// A start first copies the nodes' data files to the subfolder before-start. It keeps those whose data the masters
+// don't have afterwards. A master that is only behind its replica starts with the replica's data. In both cases, an
+// event of the kind [view.EventKeptData] says so.
 //
 // To start with data, copy a snapshot to dir/node-1/dump.rdb first: see lab/TESTS.md#start-with-data.
 func Dir(dir string) Option { return func(l *Lab) { l.dir = dir } }
@@ -96,6 +97,7 @@ func Start(ctx context.Context, t Topology, b Backend, opts ...Option) (*Lab, er
 	}
 	measureOverload(l)
 	if err := l.start(ctx, t.clone()); err != nil {
+		l.starting.keptData.Abandon()
 		if ctx.Err() != nil { // other errors don't depend on time
 			err = l.Overload().Explain(err)
 		}
@@ -133,6 +135,9 @@ func (l *Lab) start(ctx context.Context, t Topology) error {
 	if err := l.applyBandwidths(t.Nodes); err != nil {
 		return err
 	}
+	if l.startMoment != nil && l.KeepsDir() {
+		return restoreInKeptDir(ctx, l, t)
+	}
 	if l.startMoment != nil {
 		return l.restoreParts(ctx, l.startMoment)
 	}
@@ -156,8 +161,10 @@ func (l *Lab) start(ctx context.Context, t Topology) error {
 	if err := l.writeNodesConfs(); err != nil {
 		return err
 	}
-	if err := protectKeptData(l); err != nil {
-		return err
+	if l.KeepsDir() {
+		if err := setDataAside(l, keptNodes(l)); err != nil {
+			return err
+		}
 	}
 	l.seedSentinelKnownNodes()
 	stop := context.AfterFunc(ctx, l.pauseForClose) // otherwise the launch that is under way may take seconds
@@ -173,6 +180,9 @@ func (l *Lab) start(ctx context.Context, t Topology) error {
 	if err == nil {
 		l.orchestrator.Start(orchestrate.Rollout{})
 		err = l.endpoint.Start(ctx)
+	}
+	if err == nil { // last, so that no error keeps the caller from seeing the notices
+		err = reviewKeptData(ctx, l)
 	}
 	l.typedLines.labStartedAt = l.Clock().Now()
 	return err
@@ -204,6 +214,7 @@ type startState struct {
 	hold        startup.Hold
 	awaitsReady atomic.Bool // the next WaitReady completes the start
 	first       sync.Once   // delays of the first start explain no later result
+	keptData    *keptdir.Start
 }
 
 // launchAll starts the nodes in the given order. In real time, they detect no failure until detectFailures.

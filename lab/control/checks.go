@@ -115,9 +115,11 @@ func (s *Server) Violations() []error {
 // Check returns the result of the checks. If the program has reported writes, Check first settles the lab: a master that is cut off still
 // has writes that are about to be lost. An error means that the lab can't tell.
 //
-// Settling can erase data, as when a replica copies a master that has restarted empty. See [Options.BeforeRepair].
+// Settling can erase data, as when a replica copies a master that has restarted empty. A lab with a kept
+// folder therefore copies its data to the subfolder before-repair first, and drops that copy if nothing was lost. If
+// the copy fails, Check repairs nothing, and can't tell.
 func (s *Server) Check(ctx context.Context) (Checks, error) {
-	return s.checkWholeLife(ctx, s.prepareRepairAndFind)
+	return s.checkWholeLife(ctx, s.repairAndFind)
 }
 
 // Inspect is like Check, but repairs nothing and doesn't wait for a recovery. It returns an error if a fault in force

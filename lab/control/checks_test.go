@@ -193,15 +193,3 @@ func TestRefusedResetRepairsAndHidesNothing(t *testing.T) {
 		t.Errorf("slips = %q, want the one from before the refusal", r.Checks.Slips)
 	}
 }
-
-func TestCheckRepairsOnlyAfterBeforeRepair(t *testing.T) {
-	refusal := errors.New("the disk is full")
-	a := serve(t, "single", control.Options{BeforeRepair: func(context.Context) error { return refusal }})
-	a.do("acked k", "kill node-1")
-	if c, err := a.Check(t.Context()); !errors.Is(err, refusal) || c.Verdict != verdict.NotJudged {
-		t.Errorf("got %s, %v, want not judged for %v", summarize(c), err, refusal)
-	}
-	if got := a.lab.MustNode("node-1").State(); got != lab.StateKilled {
-		t.Errorf("node-1 is %s, want killed", got)
-	}
-}

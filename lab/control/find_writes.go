@@ -15,8 +15,8 @@ import (
 // the others.
 type writeFinder func(ctx context.Context, writes []history.Write) (lost []string, err error)
 
-// repairAndFind is a writeFinder that settles the lab first.
-func (s *Server) repairAndFind(ctx context.Context, writes []history.Write) ([]string, error) {
+// settleAndFind is a writeFinder that settles the lab first.
+func (s *Server) settleAndFind(ctx context.Context, writes []history.Write) ([]string, error) {
 	if err := s.lab.Do(ctx, "settle"); err != nil {
 		return nil, err
 	}
@@ -29,16 +29,6 @@ func (s *Server) repairAndFind(ctx context.Context, writes []history.Write) ([]s
 		return nil, err
 	}
 	return s.missingAt(ctx, allSlotsAt(master.ID()), writes)
-}
-
-// prepareRepairAndFind is like repairAndFind, but first calls [Options.BeforeRepair].
-func (s *Server) prepareRepairAndFind(ctx context.Context, writes []history.Write) ([]string, error) {
-	if s.opts.BeforeRepair != nil {
-		if err := s.opts.BeforeRepair(ctx); err != nil {
-			return nil, err
-		}
-	}
-	return s.repairAndFind(ctx, writes)
 }
 
 // findWithoutRepair is a writeFinder that only reads.

@@ -35,9 +35,8 @@ type Options struct {
 	KeepChecks bool
 	// InspectBeforeReset makes those checks only read, as [Server.Inspect] does.
 	InspectBeforeReset bool
-	// BeforeRepair, if not nil, is called before [Server.Check] settles the lab: for example to save the nodes' data.
-	// If it returns an error, Check repairs nothing, and can't tell.
-	BeforeRepair func(context.Context) error
+	// KeptCopy, if not nil, is told the folder of each copy that a check has kept: see [Server.Check].
+	KeptCopy func(folder string)
 	// TrustChecks makes [Server.Check] and reset keep the result of the program's own check, unless a write was reported
 	// or a fault has begun since. The program may then delete its keys after that check.
 	TrustChecks bool

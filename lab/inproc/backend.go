@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"hash/fnv"
 	"net"
 	"os"
 	"slices"
@@ -36,8 +35,8 @@ type Backend struct {
 	exploreRun      *explore.Run // what plays a schedule here; nil outside of Explore and Replay
 	keyTimeOffset   atomic.Int64 // how much older the keys are than the clock says
 
-	mu          sync.Mutex
-	launchCount uint64 // how many nodes have been started
+	mu       sync.Mutex
+	launches launchHistory
 }
 
 // Option adjusts a backend.
@@ -189,7 +188,7 @@ func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance
 	}
 	cfg := node.Config{
 		Args:   append(args, keepingDaemonize(spec.Options)...),
-		Bounds: bounds, Net: b.fabric.Node(spec.ID), Clock: nodeClock{b.clock}, Seed: b.nodeSeed(spec.ID),
+		Bounds: bounds, Net: b.fabric.Node(spec.ID), Clock: nodeClock{b.clock}, Seed: b.nodeSeed(spec),
 		WorkDir: spec.Dir, NoSync: true, ClusterAtOnce: spec.Fresh, SentinelAge: spec.Age, SentinelTried: spec.Tried, Observe: func(e node.Event) {
 			spec.Observe(lab.Observation{At: e.At, Kind: e.Kind, Fields: e.Fields})
 		},
@@ -219,19 +218,6 @@ func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance
 		b.exploreRun.Started()
 	}
 	return &instance{node: n, id: spec.ID, fabric: b.fabric, disk: disk, seed: cfg.Seed}, nil
-}
-
-// nodeSeed returns a seed that is different for every node and each of its lives.
-func (b *Backend) nodeSeed(id string) uint64 {
-	if b.seed == 0 {
-		return 0 // the node draws one itself
-	}
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.launchCount++
-	h := fnv.New64a()
-	fmt.Fprintf(h, "%d %d %s", b.seed, b.launchCount, id)
-	return h.Sum64() | 1
 }
 
 // nodeClock adapts the lab's clock to the interface that nodes need.

@@ -111,7 +111,7 @@ func (b *Backend) instrumentNode(id string, cfg *node.Config) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.isStaggered {
-		cfg.Clock = &staggeredClock{nodeIndex: int(b.launchCount)}
+		cfg.Clock = &staggeredClock{nodeIndex: b.launches.count}
 	}
 	if b.shortcut != nil {
 		cfg.Net = b.shortcut.As(id)

@@ -38,7 +38,7 @@ func upCommand(root *settings) *cobra.Command {
 			"With a COMMAND, run that instead, and exit with its status.\n" +
 			"Afterwards, warn of lost acked writes, broken rules and faults that met nothing.\n" +
 			"Only --strict repairs faults to look for the writes, and only if the command has passed.\n" +
-			"With --dir, it first copies the nodes' data to the subfolder " + copyFolderName + ".\n\n" +
+			"With --dir, the subfolder before-repair keeps the data that such a repair may have erased.\n\n" +
 			programHelp + "\n\n" + topologyHelp,
 		Example: "  redislab up sentinel:3,2\n  redislab up sentinel --speed 10 -- pytest\n  redislab up cluster --fixture\n" +
 			"  redislab up --ports free single\n  redislab up --backend redis --dir ./data tree:2,1",
@@ -150,8 +150,7 @@ func (f *upFlags) serve(cmd *cobra.Command, l *lab.Lab) error {
 	if f.asJSON {
 		return waitForSignal(f.ctx, func() error { return headless.PrintNodesJSON(out, l) })
 	}
-	saved := &dataCopy{lab: l, parent: f.dir}
-	s, err := control.Serve(l, f.controlOptions(saved))
+	s, err := control.Serve(l, f.controlOptions(cmd.ErrOrStderr()))
 	if err != nil {
 		return err
 	}
@@ -162,7 +161,7 @@ func (f *upFlags) serve(cmd *cobra.Command, l *lab.Lab) error {
 		if err != nil {
 			return err
 		}
-		status = f.checkProgram(cmd.ErrOrStderr(), s, saved, status)
+		status = f.checkProgram(cmd.ErrOrStderr(), s, status)
 		if status != exitOK {
 			return exitStatus(status)
 		}

@@ -1,59 +1,25 @@
 package cli
 
 import (
-	"context"
-	"errors"
-	"fmt"
 	"io"
-	"io/fs"
-	"os"
-	"path/filepath"
 
-	"redislab/lab"
 	"redislab/lab/control"
 	"redislab/lab/say"
 	"redislab/lab/verdict"
+	"redislab/node/resp"
 	"redislab/tui/headless"
 )
 
-// copyFolderName is the subfolder of --dir that gets the nodes' data before a repair.
-const copyFolderName = "before-repair"
-
 // controlOptions returns the options of the control API. Those for a command prepare the check at its end.
-func (f *upFlags) controlOptions(saved *dataCopy) control.Options {
+func (f *upFlags) controlOptions(w io.Writer) control.Options {
 	o := f.control
 	o.KeepChecks, o.TrustChecks = f.program != nil, f.program != nil
 	o.InspectBeforeReset = !o.Strict
-	if f.dir != "" {
-		o.BeforeRepair = saved.save
+	o.KeptCopy = func(folder string) {
+		printLine(w, say.Sprintf(o.Lang, "redislab: the check's repair may have erased data; the earlier data is in %s",
+			"redislab: 检查时的修复可能清除了数据；之前的数据已保存到 %s", resp.EscapeControls(folder)))
 	}
 	return o
-}
-
-// dataCopy is a copy of the nodes' data in a subfolder of --dir.
-type dataCopy struct {
-	lab    *lab.Lab
-	parent string
-	folder string // "" until the copy is complete
-}
-
-// save copies the data to a new folder. The copies of earlier runs stay.
-func (c *dataCopy) save(ctx context.Context) error {
-	folder := filepath.Join(c.parent, copyFolderName)
-	err := os.Mkdir(folder, 0o755)
-	for n := 2; errors.Is(err, fs.ErrExist); n++ {
-		folder = filepath.Join(c.parent, fmt.Sprint(copyFolderName, "-", n))
-		err = os.Mkdir(folder, 0o755)
-	}
-	if err == nil {
-		err = c.lab.CopyData(ctx, folder)
-	}
-	if err != nil {
-		return say.Errorf("nothing was repaired, because the copy in %s is incomplete: %w",
-			"%s 中的副本不完整，因此没有进行修复：%w", folder, err)
-	}
-	c.folder = folder
-	return nil
 }
 
 // finalChecks repairs the lab only if the result can still change the exit status.
@@ -70,13 +36,9 @@ func (f *upFlags) finalChecks(w io.Writer, s *control.Server, programStatus int)
 }
 
 // checkProgram checks what a program that has ended has reported, prints what is wrong, and returns up's exit status.
-func (f *upFlags) checkProgram(w io.Writer, s *control.Server, saved *dataCopy, programStatus int) int {
+func (f *upFlags) checkProgram(w io.Writer, s *control.Server, programStatus int) int {
 	lang := f.control.Lang
 	checks, err := f.finalChecks(w, s, programStatus)
-	if saved.folder != "" {
-		printLine(w, say.Sprintf(lang, "redislab: the nodes' data from before the final check is in %s",
-			"redislab: 最终检查之前的节点数据已保存到 %s", saved.folder))
-	}
 	printFinding := func(v verdict.Verdict, reason string) {
 		printLine(w, say.Sprintf(lang, "redislab: check %s: %s", "redislab: 检查%s：%s", v.In(lang), reason))
 	}

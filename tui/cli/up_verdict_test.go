@@ -42,8 +42,8 @@ func TestUpKeepsTheDataAsTheCommandLeftIt(t *testing.T) {
 			if !replicaHasOrder(t, dir) {
 				t.Error("the replica's snapshot lacks order:1")
 			}
-			if _, err := os.Stat(filepath.Join(dir, copyFolderName)); err == nil {
-				t.Errorf("%s exists, want no copy without a repair", copyFolderName)
+			if _, err := os.Stat(filepath.Join(dir, "before-repair")); err == nil {
+				t.Error("before-repair exists, want no copy without a repair")
 			}
 		})
 	}
@@ -90,7 +90,7 @@ func TestUpRepairsATemporaryLabOnlyIfStrict(t *testing.T) {
 		{"--strict", writeAndKillMaster + "exit 7", 7, "they could still be lost"},
 	} {
 		status, _, errOut := runProgram(t, shellInLab(t, "up one-to-one "+c.flags, c.script))
-		if status != c.status || !strings.Contains(errOut, c.want) || strings.Contains(errOut, copyFolderName) {
+		if status != c.status || !strings.Contains(errOut, c.want) || strings.Contains(errOut, "before-repair") {
 			t.Errorf("%s -- %s: status %d:\n%s\nwant %d and %q", c.flags, c.script, status, errOut, c.status, c.want)
 		}
 	}

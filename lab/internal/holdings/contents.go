@@ -4,55 +4,103 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"fmt"
-	"maps"
-	"slices"
+	"strings"
 
 	"redislab/node/rdb"
 )
 
-// Key names a key of a data set.
+// Key names a key of a data set, or a library of functions.
 type Key struct {
 	DB   int
 	Name string
 }
 
-// Digests has a digest for the value and the expiry of each key.
-type Digests map[Key]digest
+const libraryDB = -1
+
+// IsLibrary reports whether k names a library of functions.
+func (k Key) IsLibrary() bool { return k.DB == libraryDB }
+
+// Digests sums up each key and each library of a data set.
+type Digests map[Key]Summary
+
+// Summary stands for a key's value and expiry. Its times are in milliseconds of Unix time, and 0 for never.
+type Summary struct {
+	value     digest // unknownValue if the commands that made it can't be followed
+	expiresAt int64
+
+	// A hash may have fields that expire.
+	expiringFields            digest
+	firstFieldAt, allFieldsAt int64
+}
 
 type digest uint64
+
+const unknownValue digest = 0
 
 // Contents returns the digests of at least those of the wanted keys that exist. nil asks for all keys, and a running
 // node may refuse that.
 type Contents func(wanted []Key) (Digests, error)
 
-// hasKeysOf reports whether c is shown to have each key of another copy, with the same value.
-func (c Copy) hasKeysOf(other Copy) bool {
-	if c.Contents == nil || other.Contents == nil {
-		return false
-	}
-	theirs, err := other.Contents(nil)
-	if err != nil {
-		return false
-	}
-	ours, err := c.Contents(slices.Collect(maps.Keys(theirs)))
-	if err != nil {
-		return false
-	}
-	for key, want := range theirs {
-		if ours[key] != want {
-			return false
-		}
-	}
-	return true
-}
-
 // Add notes a key. expiresAt is in milliseconds of Unix time, and not positive for a key that stays. The digest doesn't
 // depend on the value's encoding, except for a stream.
 func (d Digests) Add(key Key, v *rdb.Value, expiresAt int64) {
-	d[key] = digestOf(numberBytes(int64(v.Kind())), numberBytes(max(0, expiresAt)), numberBytes(int64(digestOfValue(v))))
+	s := Summary{
+		value:     digestOf(numberBytes(int64(v.Kind())), numberBytes(int64(digestOfValue(v)))),
+		expiresAt: max(0, expiresAt),
+	}
+	expiring, lastAt := 0, int64(0)
+	for i := range v.Expiries {
+		at := fieldExpiry(v, i)
+		if at == 0 {
+			continue
+		}
+		s.expiringFields += digestOf(v.Elems[2*i], v.Elems[2*i+1], numberBytes(at))
+		if expiring == 0 || at < s.firstFieldAt {
+			s.firstFieldAt = at
+		}
+		expiring, lastAt = expiring+1, max(lastAt, at)
+	}
+	if expiring == v.Len() {
+		s.allFieldsAt = lastAt
+	}
+	d[key] = s
 }
 
-// digestOfValue adds up the elements of a collection, so that their order counts only where it matters.
+// addLibrary notes a library under the name in its first line, such as "#!lua name=shop".
+func (d Digests) addLibrary(code string) {
+	head, _, _ := strings.Cut(code, "\n")
+	_, rest, _ := strings.Cut(head, "name=")
+	name, _, _ := strings.Cut(strings.TrimSpace(rest), " ")
+	d[Key{libraryDB, name}] = Summary{value: digestOf([]byte(code))}
+}
+
+func hasPassed(at, now int64) bool { return at != 0 && at <= now }
+
+func (s Summary) hasExpired(now int64) bool {
+	return hasPassed(s.expiresAt, now) || hasPassed(s.allFieldsAt, now)
+}
+
+// isSameAs ignores the fields that expire, once one of them has expired.
+func (s Summary) isSameAs(later Summary, now int64) bool {
+	if s.value == unknownValue {
+		return false
+	}
+	if hasPassed(s.firstFieldAt, now) {
+		return s.value == later.value && s.expiresAt == later.expiresAt
+	}
+	return s == later
+}
+
+// fieldExpiry returns 0 for a field that stays.
+func fieldExpiry(hash *rdb.Value, i int) int64 {
+	if i >= len(hash.Expiries) {
+		return 0
+	}
+	return max(0, hash.Expiries[i])
+}
+
+// digestOfValue adds up the elements of a collection, so that their order counts only where it matters. It leaves out
+// the fields that expire.
 func digestOfValue(v *rdb.Value) (sum digest) {
 	switch v.Kind() {
 	case rdb.String:
@@ -69,11 +117,9 @@ func digestOfValue(v *rdb.Value) (sum digest) {
 		}
 	case rdb.Hash:
 		for i := range len(v.Elems) / 2 {
-			var expiresAt int64
-			if i < len(v.Expiries) {
-				expiresAt = v.Expiries[i]
+			if fieldExpiry(v, i) == 0 {
+				sum += digestOf(v.Elems[2*i], v.Elems[2*i+1])
 			}
-			sum += digestOf(v.Elems[2*i], v.Elems[2*i+1], numberBytes(expiresAt))
 		}
 	case rdb.StreamKind:
 		return digestOfStream(v.Stream)

@@ -65,7 +65,7 @@ func readFile(folder fs.FS, name string) (f DataFile, hasData bool, err error) {
 	}
 	f.readSnapshot(r)
 	if f.IsSnapshot {
-		f.Contents = func([]Key) (Digests, error) { return readDigests(folder, name) }
+		f.Contents = contentsOfFiles(folder, name)
 	}
 	return f, !f.IsEmpty(), nil
 }
@@ -85,8 +85,8 @@ func (f *DataFile) readSnapshot(r *bufio.Reader) {
 			}
 			return nil
 		},
-		Function: func(code []byte) error {
-			f.functions += digestOf(code)
+		Function: func([]byte) error {
+			f.Libraries++
 			return nil
 		},
 	})
@@ -98,18 +98,4 @@ func (f *DataFile) readSnapshot(r *bufio.Reader) {
 		return
 	}
 	f.Keys, f.IsSnapshot = stats.Keys, true
-}
-
-func readDigests(folder fs.FS, name string) (Digests, error) {
-	file, err := folder.Open(name)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = file.Close() }() // it was only read
-	digests := Digests{}
-	_, err = rdb.Decode(file, rdb.Handler{Entry: func(e *rdb.Entry) error {
-		digests.Add(Key{e.DB, string(e.Key)}, &e.Value, e.ExpireMS)
-		return nil
-	}})
-	return digests, err
 }

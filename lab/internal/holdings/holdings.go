@@ -37,7 +37,8 @@ type Position struct {
 // Copy is one copy of a data set.
 type Copy struct {
 	Position
-	Keys int64 `json:"keys"` // negative if unknown
+	Keys      int64 `json:"keys"`                // negative if unknown
+	Libraries int64 `json:"libraries,omitempty"` // of functions, as far as they are known
 
 	// IsCurrent means that no copy of its history is ahead, whatever the offsets say. That holds for the master that
 	// writes the history, and for a replica that keeps up with that master.
@@ -47,8 +48,7 @@ type Copy struct {
 	// MayHaveMore means that it may have taken writes since Offset and Keys were read.
 	MayHaveMore bool `json:"-"`
 
-	Contents  Contents `json:"-"` // nil if they can't be read
-	functions digest
+	Contents Contents `json:"-"` // nil if they can't be read
 }
 
 // Unreadable returns a copy of which nothing is known.
@@ -64,15 +64,18 @@ func InMemory(n view.NodeView) Copy {
 	}
 }
 
-// IsEmpty reports whether the copy is known to have no keys.
-func (c Copy) IsEmpty() bool { return c.Keys == 0 && !c.MayHaveMore }
+// IsEmpty reports whether the copy is known to have no keys, and has no library.
+func (c Copy) IsEmpty() bool { return c.hasNoKeys() && c.Libraries == 0 }
+
+func (c Copy) hasNoKeys() bool { return c.Keys == 0 && !c.MayHaveMore }
 
 // Has answers whether holder has every write that other has. It compares their histories, and reads their contents
 // only if the histories leave a doubt.
 func Has(holder, other Copy) Answer {
 	byHistory := holder.includes(other)
+	needsNoKeys := other.hasNoKeys() && !holder.mayLackDeletionsOf(other)
 	switch {
-	case other.IsEmpty() && !holder.mayLackDeletionsOf(other):
+	case needsNoKeys && (other.Libraries == 0 || holder.hasKeysOf(other)):
 		return Yes
 	case byHistory != Yes && holder.hasSameDataAs(other):
 		return Yes
@@ -86,6 +89,9 @@ func Has(holder, other Copy) Answer {
 func AnyHas(holders []Copy, c Copy) bool {
 	return slices.ContainsFunc(holders, func(holder Copy) bool { return Has(holder, c) == Yes })
 }
+
+// HasByHistory reports whether the histories alone show that holder has every write of another copy.
+func HasByHistory(holder, other Copy) bool { return !other.IsWritable && holder.includes(other) == Yes }
 
 // includes is Has by the histories alone.
 func (c Copy) includes(other Copy) Answer {
@@ -113,11 +119,12 @@ func (c Copy) includes(other Copy) Answer {
 // mayLackDeletionsOf reports whether c may still have keys that an empty copy has deleted.
 func (c Copy) mayLackDeletionsOf(empty Copy) bool {
 	hasTakenWrites := empty.ID != "" && empty.Offset > 0
-	return hasTakenWrites && !c.IsEmpty() && (c.ID == "" || c.isRelatedTo(empty.Position))
+	return hasTakenWrites && !c.hasNoKeys() && (c.ID == "" || c.isRelatedTo(empty.Position))
 }
 
 func (c Copy) hasSameDataAs(other Copy) bool {
-	return !other.MayHaveMore && c.Keys == other.Keys && c.functions == other.functions && c.hasKeysOf(other)
+	hasSameCounts := c.Keys >= 0 && c.Keys == other.Keys && c.Libraries <= other.Libraries
+	return hasSameCounts && !other.MayHaveMore && c.hasKeysOf(other)
 }
 
 // sharesUpTo reports whether two histories are known to be the same up to an offset.

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"redislab/lab/textfile"
 	"redislab/node/aof"
 )
 
@@ -45,6 +46,15 @@ func (l Layout) Read(folder fs.FS) (Stored, error) {
 	if err != nil {
 		return Stored{Copy: Unreadable()}, err
 	}
+	s, err := ReadFiles(folder, names...)
+	if l.UsesAOF {
+		s.Position = Position{}
+	}
+	return s, err
+}
+
+// ReadFiles returns the data that some files make when they are loaded in this order.
+func ReadFiles(folder fs.FS, names ...string) (Stored, error) {
 	var s Stored
 	for _, name := range names {
 		f, _, err := readFile(folder, name)
@@ -58,9 +68,10 @@ func (l Layout) Read(folder fs.FS) (Stored, error) {
 		}
 		s.Files = append(s.Files, f)
 	}
-	if l.UsesAOF || s.Keys < 0 { // a damaged snapshot doesn't reach its position
+	if s.Keys < 0 { // a damaged snapshot doesn't reach its position
 		s.Position = Position{}
 	}
+	s.Contents = contentsOfFiles(folder, names...)
 	return s, nil
 }
 
@@ -69,14 +80,10 @@ func (l Layout) LoadedNames(folder fs.FS) (names []string, err error) {
 	if !l.UsesAOF {
 		return nameIfExists(folder, l.Snapshot)
 	}
-	text, err := fs.ReadFile(folder, l.Manifest())
+	manifest, err := l.ReadManifest(folder)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nameIfExists(folder, l.AOFPrefix) // from before Redis 7
 	}
-	if err != nil {
-		return nil, err
-	}
-	manifest, err := aof.ParseManifest(text)
 	if err != nil {
 		return nil, err
 	}
@@ -86,6 +93,20 @@ func (l Layout) LoadedNames(folder fs.FS) (names []string, err error) {
 		}
 	}
 	return names, nil
+}
+
+// ReadManifest returns the list of the parts of the append-only file.
+func (l Layout) ReadManifest(folder fs.FS) (*aof.Manifest, error) {
+	file, err := folder.Open(l.Manifest())
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = file.Close() }() // it was only read
+	text, err := textfile.ReadAll(file, textfile.MaxSize)
+	if err != nil {
+		return nil, err
+	}
+	return aof.ParseManifest(text)
 }
 
 func nameIfExists(folder fs.FS, name string) ([]string, error) {

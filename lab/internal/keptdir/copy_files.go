@@ -1,91 +1,157 @@
 package keptdir
 
 import (
-	"bytes"
 	"errors"
 	"io"
 	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 
-	"redislab/node/aof"
 	"redislab/node/files"
+	"redislab/node/rdb"
 )
 
-// backUpAll copies the folders of the nodes at risk, and of the masters whose data is about to be replaced.
-func backUpAll(risks []risk, backup string) error {
-	for _, r := range risks {
-		if err := r.node.copyTo(filepath.Join(backup, r.node.ID)); err != nil {
-			return err
+// fileKind says how a node's file is set aside.
+type fileKind int
+
+const (
+	leftOut     fileKind = iota
+	description          // a configuration, a manifest or the note: it goes with the data
+	appendedTo             // a server may write into it
+	snapshot             // a server only replaces it, so a link keeps its content
+)
+
+const manifestSuffix = ".manifest"
+
+// kindOf goes by a file's content too, since the settings may have named it anything.
+func (f Folder) kindOf(name string) (fileKind, error) {
+	base, ext := path.Base(name), path.Ext(name)
+	switch {
+	case strings.HasPrefix(base, "temp-") && ext != ".incr" && name != f.Snapshot:
+		return leftOut, nil // half a snapshot; only the increment of a first append-only file has writes of its own
+	case ext == ".aof" || base == f.AOFPrefix:
+		return appendedTo, nil
+	}
+	head, err := readHead(f.join(name))
+	switch {
+	case rdb.HasSignature(head) || ext == ".rdb" || name == f.Snapshot:
+		return snapshot, err
+	case ext == ".conf" || ext == manifestSuffix || name == noteName:
+		return description, err
+	case ext == ".incr" || strings.HasPrefix(string(head), "*"):
+		return appendedTo, err
+	case errors.Is(err, fs.ErrPermission): // no node of this user wrote it
+		return leftOut, nil
+	}
+	return leftOut, err
+}
+
+func readHead(path string) ([]byte, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = file.Close() }() // it was only read
+	return io.ReadAll(io.LimitReader(file, int64(rdb.SignatureLen)))
+}
+
+// fileNames returns the regular files in and below a subfolder, also behind links. It doesn't descend from a linked
+// subfolder, which may be anywhere.
+func (f Folder) fileNames(dir string, descends bool) (names []string, err error) {
+	entries, err := os.ReadDir(f.join(dir))
+	for _, e := range entries {
+		name := path.Join(dir, e.Name())
+		info, statErr := os.Stat(f.join(name))
+		switch {
+		case errors.Is(statErr, fs.ErrNotExist): // a link to nothing
+		case statErr != nil:
+			return nil, statErr
+		case info.Mode().IsRegular():
+			names = append(names, name)
+		case info.IsDir() && descends:
+			below, err := f.fileNames(name, e.IsDir())
+			if err != nil && !errors.Is(err, fs.ErrPermission) { // as for lost+found
+				return nil, err
+			}
+			names = append(names, below...)
 		}
-		if r.kind != masterIsBehind {
+	}
+	return names, err
+}
+
+// listing returns the files that are worth setting aside; none if the folder has no data file.
+func (f Folder) listing() (map[string]fileKind, error) {
+	names, err := f.fileNames(".", true)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	kinds := map[string]fileKind{}
+	for _, name := range names {
+		kind, err := f.kindOf(name)
+		if err != nil {
+			return nil, err
+		}
+		if kind != leftOut {
+			kinds[name] = kind
+		}
+	}
+	if !slices.ContainsFunc(names, func(name string) bool { return kinds[name] > description }) {
+		return nil, nil
+	}
+	return kinds, nil
+}
+
+// copyTo links or copies the files of a listing.
+func (f Folder) copyTo(target Folder, listing map[string]fileKind) error {
+	for name, kind := range listing {
+		from, to := f.join(name), target.join(name)
+		if kind == snapshot && linkFile(from, to) == nil {
 			continue
 		}
-		if err := r.master.copyTo(filepath.Join(backup, r.master.ID)); err != nil {
+		if err := copyFile(from, to); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// copyTo copies the folder's files, except for logs and unfinished files.
-func (f Folder) copyTo(target string) error {
-	return fs.WalkDir(f.fs(), ".", func(name string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() || strings.HasPrefix(entry.Name(), "temp-") || path.Ext(name) == ".log" {
-			return err
-		}
-		info, err := os.Stat(f.join(name)) // a data file may be a link
-		if err != nil || !info.Mode().IsRegular() {
-			return nil
-		}
-		return copyFile(f.join(name), filepath.Join(target, filepath.FromSlash(name)))
-	})
-}
-
-// replaceData makes the node load the data of another one. Until its last step, the node still has its own.
-func (s *starter) replaceData(donor *starter) error {
-	parts := donor.data.Files
-	if !s.UsesAOF {
-		return copyFile(donor.join(parts[0].Name), s.join(s.Snapshot))
-	}
-	manifest, err := s.emptyManifest()
+func linkFile(from, to string) error {
+	from, err := filepath.EvalSymlinks(from)
 	if err != nil {
 		return err
 	}
-	for i, part := range parts {
-		var target aof.File
-		if i == 0 {
-			target = manifest.AddBase(s.AOFPrefix, part.IsSnapshot)
-		} else {
-			target = manifest.AddIncr(s.AOFPrefix)
+	if err := os.MkdirAll(filepath.Dir(to), 0o755); err != nil {
+		return err
+	}
+	if err := os.Link(from, to); err != nil {
+		return err
+	}
+	return files.SyncDir(filepath.Dir(to))
+}
+
+// detachFrom gives each file that is a link to the original's a content of its own.
+func (f Folder) detachFrom(original Folder) error {
+	names, err := f.fileNames(".", true)
+	if err != nil {
+		return err
+	}
+	for _, name := range names {
+		ours, _ := os.Stat(f.join(name)) // nil is the same as no other file
+		theirs, _ := os.Stat(original.join(name))
+		if !os.SameFile(ours, theirs) {
+			continue
 		}
-		if err := copyFile(donor.join(part.Name), s.join(path.Join(s.AOFDir, target.Name))); err != nil {
+		if err := copyFile(original.join(name), f.join(name)); err != nil {
 			return err
 		}
 	}
-	return writeFile(s.join(s.Manifest()), bytes.NewReader(manifest.Append(nil)))
+	return nil
 }
 
-// emptyManifest returns a manifest whose new files get other names than the present ones. The node deletes those when
-// it starts.
-func (f Folder) emptyManifest() (*aof.Manifest, error) {
-	text, err := os.ReadFile(f.join(f.Manifest()))
-	if errors.Is(err, fs.ErrNotExist) {
-		return new(aof.Manifest), nil
-	}
-	if err != nil {
-		return nil, err
-	}
-	manifest, err := aof.ParseManifest(text)
-	if err == nil {
-		manifest.RetireIncr(0)
-	}
-	return manifest, err
-}
-
-// copyFile keeps the file's time, which tells a fresh snapshot from a stale one.
+// copyFile keeps the file's time, and lets nobody read the copy who can't read the original.
 func copyFile(from, to string) error {
 	source, err := os.Open(from)
 	if err != nil {
@@ -96,29 +162,16 @@ func copyFile(from, to string) error {
 	if err != nil {
 		return err
 	}
-	if err := writeFile(to, source); err != nil {
+	if err := writeFile(to, source, info.Mode().Perm()|files.Private); err != nil {
 		return err
 	}
 	return os.Chtimes(to, info.ModTime(), info.ModTime())
 }
 
-// writeFile replaces a file at once, and returns when it is on the disk.
-func writeFile(name string, content io.Reader) error {
-	dir := filepath.Dir(name)
-	if err := os.MkdirAll(dir, 0o755); err != nil {
+// writeFile also makes the file's folder. perm may be 0 for the usual mode.
+func writeFile(name string, content io.Reader, perm fs.FileMode) error {
+	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
 		return err
 	}
-	temp, err := os.OpenFile(filepath.Join(dir, "temp-"+filepath.Base(name)), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o644)
-	if err != nil {
-		return err
-	}
-	_, err = io.Copy(temp, content)
-	if err = errors.Join(err, temp.Sync(), temp.Close()); err == nil {
-		err = files.Rename(temp.Name(), name)
-	}
-	if err != nil {
-		_ = files.Remove(temp.Name()) // the first error says more
-		return err
-	}
-	return files.SyncDir(dir)
+	return files.Replace(name, content, files.ReplaceOptions{Perm: perm})
 }

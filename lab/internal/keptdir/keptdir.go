@@ -1,19 +1,20 @@
 // Package keptdir guards the data in a folder that outlives its lab. It keeps two labs from sharing a node's folder,
-// notes how far each node had got at the end, and keeps the next start from erasing a last copy.
+// and notes how far each node had got at the end. A start doesn't predict what it will erase: it sets the nodes' files
+// aside, and drops that copy only when the masters are seen to have its data.
 //
 //	err := locks.Acquire(nodeFolder)
-//	notices, err := keptdir.Protect(dir, nodes) // before any node starts
-//	folder.WriteNote(memory)                    // after the node has ended
+//	start, err := keptdir.SetAside(dir, nodes) // before any node starts
+//	notices, err := start.Review(masters)      // when the roles have settled
+//	folder.WriteNote(ending)                   // after the node has ended
 package keptdir
 
 import (
-	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
 
 	"redislab/lab/internal/holdings"
+	"redislab/lab/say"
 )
 
 // Folder is where a node keeps its data.
@@ -26,13 +27,8 @@ func (f Folder) fs() fs.FS { return os.DirFS(f.Path) }
 
 func (f Folder) join(name string) string { return filepath.Join(f.Path, filepath.FromSlash(name)) }
 
-// makeNumbered makes a new folder in dir, and returns its path. If the name is taken, it adds -2, -3 and so on.
-func makeNumbered(dir, name string) (string, error) {
-	path := filepath.Join(dir, name)
-	err := os.Mkdir(path, 0o755)
-	for n := 2; errors.Is(err, fs.ErrExist); n++ {
-		path = filepath.Join(dir, fmt.Sprint(name, "-", n))
-		err = os.Mkdir(path, 0o755)
-	}
-	return path, err
+// Notice tells the user what has become of a node's data. Node is "" if it is about a whole copy.
+type Notice struct {
+	Node string
+	Text say.Text
 }

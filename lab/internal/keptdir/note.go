@@ -2,11 +2,11 @@ package keptdir
 
 import (
 	"encoding/json"
-	"maps"
 	"os"
 	"slices"
 
 	"redislab/lab/internal/holdings"
+	"redislab/lab/textfile"
 	"redislab/node/files"
 )
 
@@ -21,36 +21,77 @@ type note struct {
 	Version int           `json:"version"`
 	Memory  holdings.Copy `json:"memory"`
 
-	// AOFSizes has the size of each part of the append-only file. It is nil if the node didn't write one.
+	// AOFSizes has the size of each part of the append-only file that has the memory; nil if there is none.
 	AOFSizes map[string]int64 `json:"aof_sizes"`
+	// Snapshot is the snapshot that has the memory; "" if there is none.
+	Snapshot fingerprint `json:"snapshot,omitempty"`
+	// Earlier are data sets that the memory has replaced. They matter only if the memory's own files aren't served.
+	Earlier []fingerprint `json:"earlier,omitempty"`
 }
 
-// WriteNote records what a node had, after it has ended. Without the note, the next start is only more careful, so
-// there is no error.
-func (f Folder) WriteNote(memory holdings.Copy) {
-	n := note{Version: noteVersion, Memory: memory}
+// SnapshotAge says what a node's snapshot has, compared with its memory at the end.
+type SnapshotAge int
+
+// The ages of a snapshot.
+const (
+	SnapshotUnrelated SnapshotAge = iota // as far as anybody knows
+	SnapshotEarlier
+	SnapshotCurrent
+)
+
+// Ending is what is known of a node that has ended.
+type Ending struct {
+	Memory   holdings.Copy
+	Snapshot SnapshotAge
+	Served   []Stamp // see Start.Served; none if the node has restarted since
+}
+
+// WriteNote records a node's ending. If f.UsesAOF, the append-only file must have the memory. Without the note, the
+// next start is only more careful, so there is no error.
+func (f Folder) WriteNote(e Ending) {
+	n := note{Version: noteVersion, Memory: e.Memory}
+	var aofParts []string
 	if f.UsesAOF {
-		n.AOFSizes = f.aofSizes()
+		aofParts, _ = f.LoadedNames(f.fs()) // a broken manifest keeps the node from starting
+		n.AOFSizes = f.sizes(aofParts)
 	}
-	text, err := json.Marshal(n)
-	if err != nil || os.WriteFile(f.join(noteName), append(text, '\n'), 0o644) != nil {
+	switch {
+	case e.Snapshot == SnapshotCurrent:
+		n.Snapshot = f.fingerprint(f.Snapshot)
+	case e.Snapshot == SnapshotEarlier && f.UsesAOF:
+		n.Earlier = append(n.Earlier, f.fingerprint(f.Snapshot))
+	}
+	hasSavedMemory := f.UsesAOF || n.Snapshot != ""
+	for _, s := range e.Served {
+		if hasSavedMemory && !slices.Equal(s.names(), aofParts) && s.isUnchangedIn(f) {
+			n.Earlier = append(n.Earlier, f.fingerprint(s.names()...))
+		}
+	}
+	if f.writeNote(n) != nil {
 		_ = files.Remove(f.join(noteName)) // half a note, or an old one
 	}
 }
 
-// readNote returns nil if there is no note that this release can read.
-func (f Folder) readNote() *note {
-	text, err := os.ReadFile(f.join(noteName))
-	var n note
-	if err != nil || json.Unmarshal(text, &n) != nil || n.Version != noteVersion {
-		return nil
+func (f Folder) writeNote(n note) error {
+	text, err := json.Marshal(n)
+	if err != nil {
+		return err
 	}
-	return &n
+	return os.WriteFile(f.join(noteName), append(text, '\n'), 0o644)
 }
 
-func (f Folder) aofSizes() map[string]int64 {
+// readNote returns a note that claims nothing, if there is none that this release can read.
+func (f Folder) readNote() note {
+	text, err := textfile.ReadBytes(f.join(noteName), textfile.MaxSize)
+	var n note
+	if err != nil || json.Unmarshal(text, &n) != nil || n.Version != noteVersion {
+		return note{Version: noteVersion, Memory: holdings.Unreadable()}
+	}
+	return n
+}
+
+func (f Folder) sizes(names []string) map[string]int64 {
 	sizes := map[string]int64{}
-	names, _ := f.LoadedNames(f.fs()) // a broken manifest keeps the node from starting
 	for _, name := range names {
 		if info, err := os.Stat(f.join(name)); err == nil {
 			sizes[name] = info.Size()
@@ -59,59 +100,17 @@ func (f Folder) aofSizes() map[string]int64 {
 	return sizes
 }
 
-// keptData is what a folder holds for a node's next start.
-type keptData struct {
-	holdings.Stored
-	note *note
-
-	skipped *holdings.Copy // a snapshot that has newer data, but that the node won't load
-	isGuess bool           // the position relies on the files' times, which copying a folder changes
-}
-
 // Loads returns the copy that the node would start with.
-func (f Folder) Loads() holdings.Copy { return f.read().Copy }
+func (f Folder) Loads() holdings.Copy {
+	stored, _ := f.Read(f.fs()) // it is then unreadable
+	s := &dataSet{Stored: stored, folder: f, isAOF: f.UsesAOF}
+	s.learnFrom(f.readNote())
+	return s.Copy
+}
 
 // Saved returns the copy in the node's snapshot, whether or not it would load that.
-func (f Folder) Saved() holdings.Copy { return f.readSnapshot().Copy }
-
-func (f Folder) readSnapshot() holdings.Stored {
+func (f Folder) Saved() holdings.Copy {
 	f.UsesAOF = false
 	stored, _ := f.Read(f.fs()) // it is then unreadable
-	return stored
-}
-
-func (f Folder) read() keptData {
-	stored, _ := f.Read(f.fs()) // it is then unreadable
-	d := keptData{Stored: stored, note: f.readNote()}
-	if f.UsesAOF {
-		f.locateAOF(&d)
-	}
-	d.IsWritable = d.note != nil && d.note.Memory.IsWritable
-	return d
-}
-
-// locateAOF gives an append-only file its position, from the note or else from a snapshot that is no older.
-func (f Folder) locateAOF(d *keptData) {
-	snapshot := f.readSnapshot()
-	wasAOFOff := d.note != nil && d.note.AOFSizes == nil
-	switch {
-	case len(d.Files) == 0, wasAOFOff:
-		d.skipped = &snapshot.Copy
-	case d.note != nil && maps.Equal(d.note.AOFSizes, f.aofSizes()):
-		d.Copy = d.note.Memory
-		if snapshot.ID == d.ID && snapshot.Offset >= d.Offset && snapshot.Keys == d.Keys { // it was saved at the end
-			d.Copy = snapshot.Copy
-			d.IsCurrent = d.note.Memory.IsCurrent
-		}
-	case isNoOlder(snapshot, d.Stored) && !d.IsEmpty():
-		d.Copy, d.isGuess = snapshot.Copy, true
-	}
-}
-
-func isNoOlder(snapshot, other holdings.Stored) bool {
-	if len(snapshot.Files) == 0 {
-		return false
-	}
-	savedAt := snapshot.Files[0].Info.ModTime()
-	return !slices.ContainsFunc(other.Files, func(f holdings.DataFile) bool { return f.Info.ModTime().After(savedAt) })
+	return stored.Copy
 }

@@ -1,0 +1,62 @@
+package control
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"redislab/lab"
+	"redislab/lab/internal/history"
+	"redislab/lab/internal/holdings"
+	"redislab/lab/internal/keptdir"
+	"redislab/lab/say"
+)
+
+// repairAndFind is settleAndFind, but keeps a copy of a kept folder's data if the repair may have erased some of it.
+func (s *Server) repairAndFind(ctx context.Context, writes []history.Write) ([]string, error) {
+	l := s.lab
+	if !l.KeepsDir() || !needsRepair(ctx, l) {
+		return s.settleAndFind(ctx, writes)
+	}
+	repair, err := keptdir.BeforeRepair(l.Dir(), func(path string) error { return l.CopyData(ctx, path) })
+	if err != nil {
+		return nil, say.Errorf("nothing was repaired, because the lab can't copy its data first: %w",
+			"无法先复制数据，因此没有进行修复：%w", err)
+	}
+	for _, n := range l.Nodes() {
+		if hasEnded(n) {
+			repair.NoteRestart(n.ID(), holdings.LayoutOf(n.Spec().Setting))
+		}
+	}
+	lost, err := s.settleAndFind(ctx, writes)
+	if err == nil && len(lost) == 0 && repair.IsServed(servedBy(ctx, l)) {
+		return nil, repair.Drop()
+	}
+	if s.opts.KeptCopy != nil {
+		s.opts.KeptCopy(repair.Path())
+	}
+	return lost, errors.Join(err, repair.Keep())
+}
+
+func hasEnded(n *lab.Node) bool { return n.State() == lab.StateKilled || n.State() == lab.StateStopped }
+
+// needsRepair reports whether settling may do more than wait. Faults of clients don't count: they keep no node from
+// copying another. A replica without its link does, since a full disk may be all that keeps it from a full resync.
+func needsRepair(ctx context.Context, l *lab.Lab) bool {
+	v, risks := l.DataRisks(ctx)
+	isOutOfSync := func(n lab.NodeView) bool { return n.Role == lab.Replica && n.LinkStatus != "up" }
+	if slices.ContainsFunc(l.Nodes(), hasEnded) || slices.ContainsFunc(v.Nodes, isOutOfSync) {
+		return true
+	}
+	return len(risks) > 0 || len(v.Moving()) > 0
+}
+
+func servedBy(ctx context.Context, l *lab.Lab) keptdir.Served {
+	v, served := l.View(ctx), keptdir.Served{Now: l.Clock().Now}
+	for _, n := range l.Nodes() {
+		if m, ok := keptdir.AskMaster(ctx, v.Node(n.ID()), n.Probe); ok {
+			served.Masters = append(served.Masters, m)
+		}
+	}
+	return served
+}

@@ -1,0 +1,122 @@
+package keptdir
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"redislab/lab/internal/holdings"
+	"redislab/lab/internal/lists"
+)
+
+// Served is what a lab serves.
+type Served struct {
+	Masters []Master
+	Now     func() time.Time // by which keys expire
+}
+
+// doubt says why a set isn't known to be served.
+type doubt struct {
+	gap holdings.Gap
+	err error // the contents can't be compared
+}
+
+// judge finds out which data sets the masters have. It reads contents only where positions and counts leave a doubt.
+type judge struct {
+	Served
+	histories []holdings.Copy // of the masters that were running already
+	emptied   []holdings.Copy // see backup.emptied
+	served    []*dataSet
+}
+
+// newJudge takes the set that each node has just loaded, by the node's ID; nil for a node that has started empty.
+func newJudge(s Served, loaded map[string]*dataSet) *judge {
+	j := &judge{Served: s}
+	for _, m := range s.Masters {
+		set, hasStarted := loaded[m.id]
+		switch {
+		case !hasStarted:
+			j.histories = append(j.histories, m.memory)
+		case set != nil && m.stillHas(set, s.Now()):
+			j.served = append(j.served, set)
+		}
+	}
+	return j
+}
+
+// doubts returns the sets of a backup that aren't known to be served. It leaves out those for which isKept is true.
+func (j *judge) doubts(b *backup, isKept func(*nodeCopy, *dataSet) bool) map[*dataSet]doubt {
+	type candidate struct {
+		node *nodeCopy
+		set  *dataSet
+	}
+	var all []candidate
+	for _, n := range b.nodes {
+		for _, s := range n.sets {
+			all = append(all, candidate{n, s})
+		}
+	}
+	slices.SortStableFunc(all, func(a, b candidate) int { return newestFirst(a.set, b.set) })
+	found := map[*dataSet]doubt{}
+	for _, c := range all {
+		if j.isServed(c.set) {
+			continue
+		}
+		if j.isImplied(c.node, c.set) {
+			j.served = append(j.served, c.set)
+			continue
+		}
+		if isKept(c.node, c.set) {
+			continue
+		}
+		if d := j.compare(c.set); d.err != nil || !d.gap.IsEmpty() {
+			found[c.set] = d
+		} else {
+			j.served = append(j.served, c.set)
+		}
+	}
+	return found
+}
+
+// newestFirst puts the sets that may vouch for others before those.
+func newestFirst(a, b *dataSet) int {
+	rank := func(s *dataSet) int {
+		if s.isMemory {
+			return 0
+		}
+		return 1
+	}
+	return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(b.Offset, a.Offset))
+}
+
+func (j *judge) isServed(s *dataSet) bool { return slices.Contains(j.served, s) }
+
+// isImplied reports whether a set has nothing beyond what is known to be served.
+func (j *judge) isImplied(n *nodeCopy, s *dataSet) bool {
+	histories := slices.Concat(j.histories, lists.Map(j.served, func(o *dataSet) holdings.Copy { return o.Copy }))
+	if s.hasNoData() || includeByHistory(histories, s) {
+		return true
+	}
+	isMemoryServed := slices.ContainsFunc(n.sets, func(o *dataSet) bool { return o.isMemory && j.isServed(o) })
+	if !isMemoryServed {
+		return false
+	}
+	return s.isMemory || (len(n.note.Earlier) > 0 && s.fingerprint().isAmong(n.note.Earlier...))
+}
+
+func includeByHistory(holders []holdings.Copy, s *dataSet) bool {
+	return slices.ContainsFunc(holders, func(holder holdings.Copy) bool { return holdings.HasByHistory(holder, s.Copy) })
+}
+
+func (j *judge) compare(s *dataSet) doubt {
+	wanted, err := s.All()
+	if err != nil {
+		return doubt{err: err}
+	}
+	if includeByHistory(j.emptied, s) { // FLUSHALL leaves the libraries
+		maps.DeleteFunc(wanted, func(key holdings.Key, _ holdings.Summary) bool { return !key.IsLibrary() })
+	}
+	gap, err := holdings.Compare(wanted, lists.Map(j.Masters, Master.contents), j.Now)
+	return doubt{gap, err}
+}

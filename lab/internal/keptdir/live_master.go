@@ -1,0 +1,99 @@
+package keptdir
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"redislab/lab/internal/holdings"
+	"redislab/lab/say"
+	"redislab/lab/view"
+	"redislab/node/resp"
+	"redislab/node/slot"
+)
+
+// queryTimeout is how long a master may take for one pipeline.
+const queryTimeout = 30 * time.Second
+
+// Master is a running master.
+type Master struct {
+	id      string
+	memory  holdings.Copy
+	info    map[string]string
+	cluster *view.ClusterView // nil outside a cluster
+}
+
+// Prober sends commands to a node in one pipeline.
+type Prober func(ctx context.Context, commands ...[]string) ([]resp.Value, error)
+
+// AskMaster reports false for a node that isn't a master, is still loading, or doesn't answer.
+func AskMaster(ctx context.Context, seen view.NodeView, probe Prober) (Master, bool) {
+	if seen.State != view.StateUp || seen.Role == view.SentinelRole {
+		return Master{}, false
+	}
+	query := func(commands ...[]string) ([]resp.Value, error) {
+		ctx, cancel := context.WithTimeout(ctx, queryTimeout)
+		defer cancel()
+		return probe(ctx, commands...)
+	}
+	replies, err := query([]string{"INFO"})
+	if err != nil {
+		return Master{}, false
+	}
+	m := Master{id: seen.ID, info: view.ParseInfo(replies[0].Text), cluster: seen.Cluster}
+	var now view.NodeView
+	now.ReadInfo(m.info, nil)
+	m.memory = holdings.InMemory(now)
+	m.memory.Contents = holdings.LiveContents(query, m.isInCluster())
+	return m, now.Role == view.Master && !m.memory.MayHaveMore
+}
+
+func (m Master) contents() holdings.Contents { return m.memory.Contents }
+
+func (m Master) isInCluster() bool { return m.info["cluster_enabled"] == "1" }
+
+// stillHas reports whether the master has removed no key of the set that it has loaded, except by expiry.
+func (m Master) stillHas(s *dataSet, now time.Time) bool {
+	if m.info["evicted_keys"] != "0" || view.Number(m.info, "unexpected_error_replies", 0) > 0 {
+		return false // the second counts the commands of an append-only file that have failed
+	}
+	expired := view.Number(m.info, "expired_keys", 0) + view.Number(m.info, "rdb_last_load_keys_expired", 0)
+	if s.hasExactCount {
+		return m.memory.Keys+expired >= s.Keys
+	}
+	return !m.isInCluster() || m.memory.Keys+expired == s.Keys || m.ownsSlotsOf(s, now)
+}
+
+// ownsSlotsOf reports whether all keys of a set are in the master's slots. It may delete other keys without a trace.
+func (m Master) ownsSlotsOf(s *dataSet, now time.Time) bool {
+	me := m.cluster.Me()
+	all, err := s.All()
+	if me == nil || err != nil {
+		return false
+	}
+	return !slices.ContainsFunc(all.Unexpired(now), func(key holdings.Key) bool {
+		return !key.IsLibrary() && !view.HasSlot(me.Slots, slot.Of([]byte(key.Name)))
+	})
+}
+
+// Unsettled returns the reasons why it is too early to ask the masters: a node of a cluster deletes the keys of the
+// slots that it loses, and shows no keys until the cluster is up.
+func Unsettled(v view.View) (reasons []say.Text) {
+	for _, n := range v.Nodes {
+		switch {
+		case n.State != view.StateUp || n.Role == view.SentinelRole:
+		case !n.Answers() || n.RunID == "" || (n.ClusterMode && n.Cluster == nil):
+			reasons = append(reasons, say.Textf("%s does not answer", "%s 没有响应", n.ID))
+		case n.LoadedPercent > 0:
+			reasons = append(reasons, say.Textf("%s is loading its data", "%s 正在加载数据", n.ID))
+		case n.ClusterMode && !n.Cluster.OK && len(v.SlotsOf(n.ID)) > 0:
+			reasons = append(reasons, say.Textf("%s doesn't serve its slots yet", "%s 还没有开始处理它的槽", n.ID))
+		}
+	}
+	for _, o := range v.WithoutOutsiders().SlotMap() {
+		if o.Agree < o.Of {
+			return append(reasons, say.Textf("the nodes disagree on slot %d", "节点对槽 %d 的归属看法不一致", o.First))
+		}
+	}
+	return reasons
+}

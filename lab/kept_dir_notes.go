@@ -1,0 +1,115 @@
+package lab
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+
+	"redislab/lab/internal/holdings"
+	"redislab/lab/internal/keptdir"
+	"redislab/lab/view"
+)
+
+// lastWords is what a node says just before its lab ends it.
+type lastWords map[string]string
+
+// askLastWords returns nil if the node doesn't answer.
+func askLastWords(n *Node) lastWords {
+	ctx, cancel := context.WithTimeout(context.Background(), refreshTimeout)
+	defer cancel()
+	conn := n.readerConn()
+	defer conn.Close()
+	replies, err := conn.Do(ctx, []string{"INFO"})
+	if err != nil || replies[0].Err() != nil {
+		return nil
+	}
+	return view.ParseInfo(replies[0].Text)
+}
+
+func (w lastWords) cantAppend() bool { return w["aof_last_write_status"] == "err" }
+
+// hasWholeAOF reports whether the node's append-only file has all its memory, or will have that after a clean end.
+func (w lastWords) hasWholeAOF() bool { return w["aof_enabled"] == "1" && !w.cantAppend() }
+
+// farewell is what the lab has seen of a node's end. The zero value is for a node that had ended already.
+type farewell struct {
+	words       lastWords
+	oldSnapshot os.FileInfo // when the node said its words; nil for none
+	hasFailed   bool        // to save
+}
+
+func beginFarewell(n *Node) farewell {
+	words := askLastWords(n)
+	return farewell{words: words, oldSnapshot: statSnapshot(n)}
+}
+
+// statSnapshot returns nil if the node has none.
+func statSnapshot(n *Node) os.FileInfo {
+	n.lab.syncNodeFiles()
+	folder := dataFolder(n, n.startSettings(nil))
+	info, _ := os.Stat(filepath.Join(folder.Path, folder.Snapshot))
+	return info
+}
+
+// snapshotAge compares the snapshot that the node has left with its memory.
+func (f farewell) snapshotAge(now os.FileInfo) keptdir.SnapshotAge {
+	if now == nil {
+		return keptdir.SnapshotUnrelated
+	}
+	isNew := !os.SameFile(now, f.oldSnapshot) || !now.ModTime().Equal(f.oldSnapshot.ModTime())
+	switch {
+	case isNew && f.words["rdb_bgsave_in_progress"] == "0":
+		return keptdir.SnapshotCurrent
+	case isNew || (view.Number(f.words, "rdb_saves", 0) > 0 && f.words["rdb_last_bgsave_status"] == "ok"):
+		return keptdir.SnapshotEarlier
+	}
+	return keptdir.SnapshotUnrelated
+}
+
+// leaveNote tells the next start how far a node that has ended had got. Without last words, its files must say that.
+func leaveNote(n *Node, f farewell) {
+	snapshot, folder := statSnapshot(n), dataFolder(n, n.startSettings(nil))
+	var seen NodeView
+	seen.ReadInfo(f.words, nil)
+	ending := keptdir.Ending{Memory: holdings.InMemory(seen)}
+	hasEndedWell := f.words != nil && !f.hasFailed && !f.words.cantAppend()
+	if hasEndedWell && !ending.Memory.MayHaveMore {
+		folder.UsesAOF = f.words.hasWholeAOF()
+		ending.Memory.Libraries = view.Number(f.words, "number_of_libraries", 0)
+		ending.Snapshot = f.snapshotAge(snapshot)
+	} else {
+		ending.Memory = folder.Loads()
+	}
+	ending.Memory.IsWritable = seen.Role != Master && (acceptsOwnWrites(n, f.words) || wasWritable(n))
+	if n.process.Restarts() == 0 { // after a restart, its memory may lack what it had served
+		ending.Served = n.lab.starting.keptData.Served(n.ID())
+	}
+	folder.WriteNote(ending)
+}
+
+// leaveNoteInCopy is leaveNote for the copy of a node's files that CopyData has put into path.
+func leaveNoteInCopy(n *Node, path string, hasFreshSnapshot bool) {
+	original := dataFolder(n, n.startSettings(nil))
+	copied := keptdir.Folder{Path: path, Layout: original.Layout}
+	var ending keptdir.Ending
+	if hasFreshSnapshot {
+		ending.Memory, ending.Snapshot = copied.Saved(), keptdir.SnapshotCurrent
+		copied.UsesAOF = copied.UsesAOF && isAOFUpToDate(n)
+	} else {
+		ending.Memory = original.Loads()
+	}
+	ending.Memory.IsWritable = wasWritable(n)
+	copied.WriteNote(ending)
+}
+
+// isAOFUpToDate is for a node that runs or is paused.
+func isAOFUpToDate(n *Node) bool {
+	if n.damage.get().Disk != (DiskFault{}) {
+		return false
+	}
+	if n.State() == StatePaused {
+		return true // it can't be asked, so its settings count
+	}
+	words := askLastWords(n)
+	return words.hasWholeAOF() && words["aof_rewrite_in_progress"] == "0"
+}

@@ -1,0 +1,193 @@
+package lab_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"redislab/lab"
+	"redislab/lab/inproc"
+	"redislab/lab/internal/lists"
+	"redislab/lab/internal/testkit"
+)
+
+// keptRun is one lab in a kept folder.
+type keptRun struct {
+	topology, script string
+	notice           string // a pattern; "" for none
+	isKilled         bool   // the next run finds the folder as it was before Close
+}
+
+const loadLibrary = `FUNCTION LOAD "#!lua name=shop\nredis.register_function('hi', function() return 1 end)"`
+
+func backupsIn(t *testing.T, dir string) string {
+	paths, err := filepath.Glob(filepath.Join(dir, "before-*"))
+	testkit.Must(t, err)
+	return strings.Join(lists.Map(paths, filepath.Base), " ")
+}
+
+// play returns the folder for the next run.
+func (r keptRun) play(t *testing.T, dir string) string {
+	t.Helper()
+	l := lab.Run(t, topologyOf(t, r.topology), inproc.Sim(), lab.Dir(dir))
+	testkit.Match(t, "the notices of "+r.topology, strings.TrimSpace(keptDataNotices(l)), r.notice)
+	if r.script != "" {
+		doAll(t, l, strings.Split(r.script, "; ")...)
+	}
+	if r.isKilled {
+		killed := t.TempDir()
+		testkit.Must(t, os.CopyFS(killed, os.DirFS(dir)))
+		dir = killed
+	}
+	testkit.Must(t, l.Close())
+	time.Sleep(time.Minute) // in simulated time, so that keys expire
+	return dir
+}
+
+func TestStartKeepsWhatTheMastersLack(t *testing.T) {
+	const (
+		aof     = " appendonly=yes"
+		noSaves = ` save=""`
+		valkey  = "cluster:3,0 speaks=valkey-9.1"
+		write   = "@node-1 HSET hello f v; @node-1 SET {hello}brief v PX 9000; wait 1s"
+		change  = "@node-1 HSET hello f w; wait 1s"
+		lacks   = `node-1 had data that the masters lack, in `
+	)
+	ordinary := func(topology string) []keptRun {
+		return []keptRun{{topology: topology, script: write}, {topology: topology, script: change}, {topology: topology}}
+	}
+	for name, c := range map[string]struct {
+		runs    []keptRun
+		backups string
+	}{
+		"snapshots":         {ordinary("one-to-many:2"), ""},
+		"AOF and snapshot":  {ordinary("single" + aof), ""},
+		"only AOFs":         {ordinary("one-to-one" + aof + noSaves), ""},
+		"a cluster's AOFs":  {ordinary("cluster:3,1" + aof + noSaves), ""},
+		"writable replicas": {ordinary("one-to-one replica-read-only=no" + aof), ""},
+		"appendonly goes off": {[]keptRun{
+			{topology: "single" + aof, script: write}, {topology: "single", script: change}, {topology: "single"},
+		}, ""},
+		"a snapshot that is no longer saved": {[]keptRun{
+			{topology: "single" + aof, script: write},
+			{topology: "single" + aof + noSaves, script: change}, {topology: "single" + aof + noSaves},
+		}, ""},
+		"a killed lab": {[]keptRun{
+			{topology: "one-to-one" + aof, script: "@node-1 SET k v; wait 2s", isKilled: true},
+			{topology: "one-to-one" + aof},
+		}, ""},
+		"a killed cluster": {[]keptRun{
+			{topology: valkey + aof, script: write + "; @node-1 SAVE; wait 2s", isKilled: true}, {topology: valkey + aof},
+		}, ""},
+
+		"an ignored snapshot": {[]keptRun{
+			{topology: "single", script: write},
+			{topology: "single" + aof + noSaves, notice: lacks + `dump.rdb (missing: "hello"); … …before-start…node-1`},
+			{topology: "single" + aof + noSaves},
+		}, "before-start"},
+		"an ignored AOF": {[]keptRun{
+			{topology: "single" + aof + noSaves, script: write},
+			{topology: "single", notice: lacks + `appendonlydir (missing: "hello")…`},
+			{topology: "single"},
+		}, "before-start"},
+		"another file name": {[]keptRun{
+			{topology: "single dbfilename=data", script: write}, {topology: "single", notice: lacks + "data (…"},
+		}, "before-start"},
+		"fewer databases": {[]keptRun{
+			{topology: "single" + aof + noSaves, script: "@node-1 SET k 0; @node-1 EVAL " +
+				`"redis.call('select', 3) return redis.call('set', 'k', 3)" 0; wait 1s`},
+			{topology: "single databases=2" + aof, notice: lacks + `…missing: "k" in database 3; with another value: "k"…`},
+		}, "before-start"},
+		"eviction": {[]keptRun{
+			{topology: "one-to-one", script: write},
+			{topology: "one-to-one maxmemory=1 maxmemory-policy=allkeys-lru", notice: lacks + "dump.rdb …"},
+		}, "before-start"},
+		"keys outside the slots": {[]keptRun{
+			{topology: valkey, script: write},
+			{topology: valkey, script: "reshard 900 node-1 node-2; wait 1s", isKilled: true},
+			{topology: valkey, notice: lacks + `dump.rdb (missing: "hello")…`},
+		}, "before-start"},
+		"a library at a replica": {[]keptRun{
+			{topology: "one-to-one", script: "@node-1 " + loadLibrary + "; wait 1s; kill node-1"},
+			{topology: "one-to-one", notice: "…the master starts with that data", script: "@node-1 FCALL hi 0"},
+		}, ""},
+		"an ignored library": {[]keptRun{
+			{topology: "single", script: "@node-1 " + loadLibrary},
+			{topology: "single" + aof, notice: lacks + `dump.rdb (missing: the library "shop")…`},
+		}, "before-start"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inproc.Bubble(t, func(t *testing.T) {
+				dir := t.TempDir()
+				for _, r := range c.runs {
+					dir = r.play(t, dir)
+				}
+				testkit.Equal(t, "the copies", backupsIn(t, dir), c.backups)
+			})
+		})
+	}
+}
+
+func TestStartSeesFilesThatNoNodeLoads(t *testing.T) {
+	const topology = `single appendonly=yes save=""`
+	for name, change := range map[string]func(node string) error{
+		"an AOF without its manifest": func(node string) error {
+			return os.Remove(filepath.Join(node, "appendonlydir", "appendonly.aof.manifest"))
+		},
+		"a linked folder": func(node string) error {
+			elsewhere := filepath.Join(filepath.Dir(node), "elsewhere")
+			if err := os.Rename(filepath.Join(node, "appendonlydir"), elsewhere); err != nil {
+				return err
+			}
+			return os.Symlink(elsewhere, filepath.Join(node, "linked"))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inproc.Bubble(t, func(t *testing.T) {
+				dir := keptRun{topology: topology, script: "@node-1 SET key:1 v"}.play(t, t.TempDir())
+				testkit.Must(t, change(filepath.Join(dir, "node-1")))
+				keptRun{topology: topology, notice: `node-1 had data …(missing: "key:1")…`}.play(t, dir)
+				kept, err := filepath.Glob(filepath.Join(dir, "before-start", "node-1", "*", "*.incr.aof"))
+				testkit.Must(t, err)
+				testkit.Equal(t, "the kept increments", len(kept), 1)
+			})
+		})
+	}
+}
+
+func TestNextStartNamesTheCopyOfAFailedOne(t *testing.T) {
+	const leftOver = "an earlier lab ended before it had checked its copy of the data in …before-start"
+	for settings, want := range map[string]struct{ notice, backups string }{
+		"":               {leftOver + "; nothing is missing, …", ""},
+		`save=""`:        {leftOver + "; nothing is missing, …", ""},
+		"appendonly=yes": {leftOver + "\nnode-1 had data that the masters lack, in dump.rdb (missing: \"k\")…", "before-start"},
+	} {
+		inproc.Bubble(t, func(t *testing.T) {
+			dir := keptRun{topology: "one-to-one", script: "kill node-2; @node-1 SET k v"}.play(t, t.TempDir())
+			broken := topologyOf(t, "one-to-one node-2.aclfile=missing.acl "+settings)
+			if _, err := lab.Start(t.Context(), broken, inproc.Sim(), lab.Dir(dir)); err == nil {
+				t.Fatal("the start has succeeded")
+			}
+			testkit.Equal(t, "the copies after the failure", backupsIn(t, dir), "before-start")
+			keptRun{topology: "one-to-one", notice: want.notice}.play(t, dir)
+			keptRun{topology: "one-to-one"}.play(t, dir)
+			testkit.Equal(t, "the copies", backupsIn(t, dir), want.backups)
+		})
+	}
+}
+
+func TestMomentDoesNotSilentlyReplaceKeptData(t *testing.T) {
+	inproc.Bubble(t, func(t *testing.T) {
+		dir := keptRun{topology: "single", script: "@node-1 SET k v"}.play(t, t.TempDir())
+		other := lab.Run(t, lab.Single(), inproc.Sim())
+		saved, err := other.Checkpoint(t.Context())
+		testkit.Must(t, err)
+		testkit.Must(t, other.Close())
+		m, err := lab.ReadCheckpoint(saved)
+		testkit.Must(t, err)
+		l := lab.Run(t, lab.Single(), inproc.Sim(), lab.Dir(dir), lab.From(m))
+		testkit.Match(t, "the notice", keptDataNotices(l), `node-1 had data …(missing: "k")…`)
+	})
+}
