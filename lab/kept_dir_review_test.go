@@ -182,6 +182,7 @@ func TestMomentDoesNotSilentlyReplaceKeptData(t *testing.T) {
 	inproc.Bubble(t, func(t *testing.T) {
 		dir := keptRun{topology: "single", script: "@node-1 SET k v"}.play(t, t.TempDir())
 		other := lab.Run(t, lab.Single(), inproc.Sim())
+		doAll(t, other, "@node-1 SAVE")
 		saved, err := other.Checkpoint(t.Context())
 		testkit.Must(t, err)
 		testkit.Must(t, other.Close())
