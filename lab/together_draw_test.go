@@ -13,6 +13,8 @@ import (
 // The passwords that a lab may have at its start, and that may be set at the prompt.
 const firstPassword, laterPassword = "first-secret", "later-secret"
 
+const speaksValkey = "speaks=valkey-9.1"
+
 // dice draws a seed's choices.
 type dice struct{ *rand.Rand }
 
@@ -47,6 +49,9 @@ func (d dice) drawTopology(isSimulated bool) string {
 	}
 	if isSimulated && d.oneIn(8) {
 		text += d.pick(" names=yes", " ips=own")
+	}
+	if isSimulated && d.oneIn(4) {
+		text += " " + speaksValkey
 	}
 	if d.oneIn(3) {
 		text += " appendonly=yes"

@@ -9,13 +9,15 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/internal/lists"
-	"redislab/lab/view"
 )
 
 // end checks the lab's scenario, and then takes the lab through one of the ways to begin again.
 func (tr *trial) end() {
 	if tr.oneIn(3) {
 		tr.recover()
+	}
+	if tr.keptDir != "" && tr.oneIn(4) {
+		tr.leaveSlotOpen()
 	}
 	if !tr.isHealthy {
 		tr.wait("2s") // what Redis is about to overwrite anyway is no loss of the lab's
@@ -28,6 +30,10 @@ func (tr *trial) end() {
 	if tr.keptDir != "" {
 		endings = append(endings, slices.Repeat([]string{"reopen"}, 8)...)
 		endings = append(endings, "open a copy", "open a copy")
+		endings = append(endings, slices.Repeat([]string{"reopen otherwise"}, 8)...)
+	}
+	if tr.isSimulated() && tr.keptDir != "" && len(tr.saved.items) > 0 {
+		endings = append(endings, slices.Repeat([]string{"kill"}, 16)...)
 	}
 	ending := tr.pick(endings...)
 	tr.note("# %s", ending)
@@ -39,6 +45,10 @@ func (tr *trial) end() {
 	switch ending {
 	case "reopen":
 		tr.reopen(tr.keptDir)
+	case "reopen otherwise":
+		tr.reopenOtherwise()
+	case "kill":
+		tr.killAndReopen()
 	case "open a copy":
 		tr.openCopy()
 	case "reset":
@@ -51,6 +61,18 @@ func (tr *trial) end() {
 		tr.replay(saved)
 	}
 	tr.checkMembers()
+}
+
+// leaveSlotOpen begins to move a slot that has keys, if the lab is a healthy cluster.
+func (tr *trial) leaveSlotOpen() {
+	args := tr.look().openSlot()
+	if !tr.isHealthy || strings.Contains(args, missing) {
+		return
+	}
+	tr.command("open-slot "+args, disturbs)
+	if tr.oneIn(2) {
+		tr.command("move-keys "+strings.Fields(args)[0]+" 1", mayBeRefused)
+	}
 }
 
 // checkScenario returns what /w would save, as it is read back.
@@ -95,35 +117,6 @@ func (tr *trial) openCopy() {
 	}
 	if err == nil {
 		tr.reopen(dir)
-	}
-}
-
-// reopen closes the lab, and starts the next one in dir.
-func (tr *trial) reopen(dir string) {
-	before, served := tr.survivors(), tr.served()
-	closeErr := tr.closeLab()
-	tr.keptDir = dir
-	tr.open(tr.newBackend())
-	tr.recorded, tr.isContinued = nil, true
-	warnings := lists.Filter(tr.lab.Events(), func(e lab.Event) bool { return e.Kind == view.EventKeptData })
-	for _, e := range warnings {
-		tr.note("# %s", e.Text)
-	}
-	tr.checkMembers()
-	if tr.isHealthy {
-		tr.awaitHealth()
-		tr.checkServes(served)
-	}
-	if tr.isHealthy && len(warnings) > 0 && !strings.Contains(tr.topology, "replica-read-only=no") {
-		tr.fail("an ordinary reopening warns", "%s", warnings[0].Text)
-	}
-	tr.recover()
-	lost := before.without(tr.survivors(), tr.deleted)
-	if len(warnings) > 0 {
-		lost = lost.without(tr.keysInFiles(tr.keptDir))
-	}
-	if len(lost) > 0 && closeErr == nil {
-		tr.fail("a reopening loses keys", "%v", lost)
 	}
 }
 

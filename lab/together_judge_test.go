@@ -1,11 +1,12 @@
 package lab_test
 
 import (
-	"bufio"
 	"bytes"
 	"context"
 	"crypto/tls"
-	"io/fs"
+	"errors"
+	"fmt"
+	"hash/crc32"
 	"maps"
 	"net"
 	"os"
@@ -17,25 +18,59 @@ import (
 	"redislab/lab"
 	"redislab/lab/internal/adminconn"
 	"redislab/lab/internal/lists"
-	"redislab/lab/internal/testkit"
-	"redislab/node/rdb"
 	"redislab/node/resp"
 )
 
-// This judge compares the names of keys. It shares no code with the lab's judges, which compare replication histories.
+// This judge compares keys, values and libraries. It shares no code with the lab's judges, which compare replication
+// histories.
 
-// trialKeyPrefix begins each key that a trial writes. No key is written twice.
-const trialKeyPrefix = "key:"
+const (
+	trialKeyPrefix = "key:"                  // begins each key that the judge follows
+	farKeyPrefix   = trialKeyPrefix + "far:" // begins those in farDatabase
+	libraryPrefix  = "library:"
+	farDatabase    = "9"
+)
 
+// keySet has items of the form KEY=VALUE or library:NAME=CHECKSUM. No item is written twice.
 type keySet map[string]bool
 
-func (s keySet) String() string { return strings.Join(slices.Sorted(maps.Keys(s)), " ") }
+func keyItem(key, value string) string { return key + "=" + value }
 
-func (s keySet) add(key string) {
-	if strings.HasPrefix(key, trialKeyPrefix) {
-		s[key] = true
+func libraryItem(code string) string {
+	name, _, _ := strings.Cut(strings.TrimPrefix(code, "#!lua name="), "\n")
+	return fmt.Sprintf("%s%s=%08x", libraryPrefix, name, crc32.ChecksumIEEE([]byte(code)))
+}
+
+func nameOfItem(item string) string {
+	name, _, _ := strings.Cut(item, "=")
+	return name
+}
+
+func isLibrary(item string) bool { return strings.HasPrefix(item, libraryPrefix) }
+
+func (s keySet) sorted() []string { return slices.Sorted(maps.Keys(s)) }
+
+func (s keySet) String() string { return strings.Join(s.sorted(), " ") }
+
+// put adds an item in place of any other with its name. It ignores the keys that the judge doesn't follow.
+func (s keySet) put(item string) {
+	if strings.HasPrefix(item, trialKeyPrefix) || isLibrary(item) {
+		s.remove(nameOfItem(item))
+		s[item] = true
 	}
 }
+
+func (s keySet) remove(name string) {
+	maps.DeleteFunc(s, func(item string, _ bool) bool { return nameOfItem(item) == name })
+}
+
+func (s keySet) libraries() keySet {
+	found := maps.Clone(s)
+	maps.DeleteFunc(found, func(item string, _ bool) bool { return !isLibrary(item) })
+	return found
+}
+
+func (s keySet) within(other keySet) keySet { return s.without(s.without(other)) }
 
 func (s keySet) without(others ...keySet) keySet {
 	rest := maps.Clone(s)
@@ -45,8 +80,15 @@ func (s keySet) without(others ...keySet) keySet {
 	return rest
 }
 
-// ask returns a node's role and keys, past all faults. The role is "" if the node has no data or doesn't answer.
-func (tr *trial) ask(n *lab.Node) (role string, keys keySet) {
+// nodeAnswer is what a node says about itself. It is empty if the node has no data or doesn't answer.
+type nodeAnswer struct {
+	isMaster     bool
+	items        keySet
+	clusterNodes string // "" outside of a cluster
+}
+
+// ask questions a node past all faults.
+func (tr *trial) ask(n *lab.Node) nodeAnswer {
 	conn := adminconn.New(func(ctx context.Context) (net.Conn, error) {
 		c, err := tr.lab.Backend().Dial(ctx, lab.LabEnd, n.Addr())
 		if config := tr.lab.TLSConfig(); err == nil && config != nil {
@@ -57,21 +99,74 @@ func (tr *trial) ask(n *lab.Node) (role string, keys keySet) {
 	defer conn.Close()
 	ctx, cancel := context.WithTimeout(tr.t.Context(), time.Minute)
 	defer cancel()
-	keys = keySet{}
 	for n.State() == lab.StateUp && !n.Spec().Sentinel {
-		replies, err := conn.Do(ctx, []string{"AUTH", firstPassword}, []string{"AUTH", laterPassword},
-			[]string{"ROLE"}, []string{"KEYS", "*"})
-		if err == nil && replies[2].Err() == nil && replies[3].Err() == nil {
-			for _, key := range replies[3].Strings() {
-				keys.add(key)
-			}
-			return replies[2].Items[0].Text, keys
+		answer, err := tr.askOnce(ctx, conn)
+		if err == nil {
+			return answer
 		}
 		if tr.lab.Clock().Sleep(ctx, 50*time.Millisecond) != nil { // it may be loading
-			tr.fail("a node doesn't show its keys", "%s: %v %v", n.ID(), replies, err)
+			tr.fail("a node doesn't show its keys", "%s: %v", n.ID(), err)
 		}
 	}
-	return "", keys
+	return nodeAnswer{items: keySet{}}
+}
+
+func (tr *trial) askOnce(ctx context.Context, conn *adminconn.Conn) (nodeAnswer, error) {
+	replies, err := conn.Do(ctx, []string{"AUTH", firstPassword}, []string{"AUTH", laterPassword},
+		[]string{"ROLE"}, []string{"FUNCTION", "LIST", "WITHCODE"}, []string{"CLUSTER", "NODES"})
+	if err != nil {
+		return nodeAnswer{}, err
+	}
+	role, libraries, clusterNodes := replies[2], replies[3], replies[4]
+	if err := errors.Join(role.Err(), libraries.Err()); err != nil {
+		return nodeAnswer{}, err
+	}
+	answer := nodeAnswer{isMaster: role.Items[0].Text == "master", items: keySet{}}
+	for _, library := range libraries.Items {
+		answer.items.put(libraryItem(lists.Last(library.Items).Text))
+	}
+	databases := []string{"0", farDatabase}
+	if clusterNodes.Err() == nil {
+		answer.clusterNodes, databases = clusterNodes.Text, databases[:1]
+	}
+	for _, database := range databases {
+		if err := tr.readDatabase(ctx, conn, database, answer.items); err != nil {
+			return nodeAnswer{}, err
+		}
+	}
+	return answer, nil
+}
+
+// readDatabase adds the keys of a database, if the node has that database.
+func (tr *trial) readDatabase(ctx context.Context, conn *adminconn.Conn, database string, items keySet) error {
+	replies, err := conn.Do(ctx, []string{"SELECT", database}, []string{"KEYS", trialKeyPrefix + "*"})
+	if err != nil {
+		return err
+	}
+	keys := replies[1].Strings()
+	if len(keys) == 0 {
+		return replies[1].Err()
+	}
+	values, err := conn.Do(ctx, lists.Map(keys, func(key string) []string { return []string{"GET", key} })...)
+	if err != nil {
+		return err
+	}
+	for i, value := range values {
+		switch {
+		case isRefusedByCluster(value): // in a cluster, no key gets a second value
+			items.put(keyItem(keys[i], tr.values[keys[i]]))
+		case value.Err() != nil:
+			return value.Err()
+		case value.Text != "":
+			items.put(keyItem(keys[i], value.Text))
+		}
+	}
+	return nil
+}
+
+func isRefusedByCluster(reply resp.Value) bool {
+	code, _, _ := strings.Cut(reply.Text, " ")
+	return reply.Err() != nil && slices.Contains([]string{"MOVED", "ASK", "CLUSTERDOWN"}, code)
 }
 
 // memoryOf returns the keys in a node's memory. n may be nil.
@@ -82,17 +177,18 @@ func (tr *trial) memoryOf(n *lab.Node) keySet {
 	if n.State() == lab.StatePaused {
 		return tr.frozen[n.ID()]
 	}
-	_, keys := tr.ask(n)
-	return keys
+	return tr.ask(n).items
+}
+
+func (tr *trial) askMasters() []nodeAnswer {
+	return lists.Filter(lists.Map(tr.lab.Nodes(), tr.ask), func(a nodeAnswer) bool { return a.isMaster })
 }
 
 // served returns the keys of the masters.
 func (tr *trial) served() keySet {
 	all := keySet{}
-	for _, n := range tr.lab.Nodes() {
-		if role, keys := tr.ask(n); role == "master" {
-			maps.Copy(all, keys)
-		}
+	for _, master := range tr.askMasters() {
+		maps.Copy(all, master.items)
 	}
 	return all
 }
@@ -115,78 +211,14 @@ func (tr *trial) survivors() keySet {
 			maps.Copy(all, tr.memoryOf(n))
 			continue
 		}
+		loaded := settingOf(tr.topology, "dbfilename", "dump.rdb")
 		config, _ := os.ReadFile(n.ConfigFile()) // without a file, the defaults apply
 		if bytes.Contains(config, []byte("appendonly yes")) {
-			maps.Copy(all, tr.keysInFiles(filepath.Join(n.Dir(), "appendonlydir")))
-		} else {
-			maps.Copy(all, tr.keysInFiles(filepath.Join(n.Dir(), "dump.rdb")))
+			loaded = settingOf(tr.topology, "appenddirname", "appendonlydir")
 		}
+		maps.Copy(all, tr.keysInFiles(filepath.Join(n.Dir(), loaded)))
 	}
 	return all
-}
-
-// keysInFiles returns the keys of all snapshots and append-only files at or below a path.
-func (tr *trial) keysInFiles(root string) keySet {
-	all := keySet{}
-	err := filepath.WalkDir(root, func(path string, _ fs.DirEntry, err error) error {
-		switch {
-		case err != nil: // a node may replace its files at any time
-		case filepath.Base(path) == "dump.rdb":
-			readSnapshot(path, all)
-		case strings.HasSuffix(path, ".manifest"):
-			maps.Copy(all, readAppendOnlyFiles(path))
-		}
-		return nil
-	})
-	testkit.Must(tr.t, err)
-	return all
-}
-
-// readSnapshot adds the keys of a snapshot, as far as it can be read.
-func readSnapshot(path string, keys keySet) {
-	data, _ := os.ReadFile(path)
-	add := func(e *rdb.Entry) error {
-		keys.add(string(e.Key))
-		return nil
-	}
-	_, _ = rdb.Decode(bytes.NewReader(data), rdb.Handler{Entry: add, Newest: rdb.AnyVersion})
-}
-
-// readAppendOnlyFiles returns the keys that the files of a manifest leave, as far as they can be read.
-func readAppendOnlyFiles(manifest string) keySet {
-	keys := keySet{}
-	text, _ := os.ReadFile(manifest)
-	for line := range strings.Lines(string(text)) {
-		row := strings.Fields(line) // file NAME seq NUMBER type TYPE
-		path := filepath.Join(filepath.Dir(manifest), row[1])
-		switch row[5] {
-		case "b":
-			readSnapshot(path, keys)
-		case "i":
-			replayCommands(path, keys)
-		}
-	}
-	return keys
-}
-
-func replayCommands(path string, keys keySet) {
-	data, _ := os.ReadFile(path)
-	in := bufio.NewReader(bytes.NewReader(data))
-	for {
-		value, err := resp.ReadValue(in)
-		command := value.Strings()
-		if err != nil || len(command) == 0 {
-			return
-		}
-		switch strings.ToLower(command[0]) {
-		case "set", "restore", "restore-asking":
-			keys.add(command[1])
-		case "del", "unlink":
-			for _, key := range command[1:] {
-				delete(keys, key)
-			}
-		}
-	}
 }
 
 func (tr *trial) checkMembers() {
@@ -196,10 +228,10 @@ func (tr *trial) checkMembers() {
 	}
 }
 
-// checkRemoval demands that the remaining nodes have all that a removed one had.
+// checkRemoval demands that the remaining nodes have all the keys that a removed one had.
 func (tr *trial) checkRemoval(id string, had keySet) {
 	tr.score.add("removed a node")
-	if lost := had.without(tr.holdings(tr.lab.Nodes()...), tr.deleted); len(lost) > 0 {
+	if lost := had.without(tr.holdings(tr.lab.Nodes()...), tr.deleted, had.libraries()); len(lost) > 0 {
 		tr.fail("remove-node deletes the last copy", "only %s had %v", id, lost)
 	}
 }

@@ -12,7 +12,6 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/internal/lists"
-	"redislab/lab/view"
 )
 
 // hangTime is how long a command may take, on the lab's clock.
@@ -37,8 +36,15 @@ type trial struct {
 	wasDisturbed bool // chance may have decided something
 	isContinued  bool // the lab began with data that its scenario doesn't explain
 
+	isOver bool // the lab no longer has the topology that the draws rely on
+	saved  savedData
+	killer *killer // nil in real time
+
+	hasOnlyLibraries bool // the trial writes no keys
+
 	keyCount int
-	deleted  keySet
+	values   map[string]string // the last that each key was given
+	deleted  keySet            // or overwritten, or evicted
 	local    keySet            // written at replicas
 	frozen   map[string]keySet // the memory of paused nodes
 }
@@ -46,7 +52,11 @@ type trial struct {
 func playTrial(t *testing.T, seed int, first lab.Backend, newBackend func() lab.Backend, score *togetherScore) {
 	tr := &trial{dice: dice{rand.New(rand.NewPCG(uint64(seed), 0))}, t: t, score: score, newBackend: newBackend}
 	tr.deleted, tr.local, tr.frozen = keySet{}, keySet{}, map[string]keySet{}
-	tr.topology = tr.drawTopology(first.Capabilities().SimulatedTime)
+	tr.values, tr.saved = map[string]string{}, newSavedData()
+	if first.Capabilities().SimulatedTime {
+		tr.killer = &killer{}
+	}
+	tr.topology, tr.hasOnlyLibraries = tr.drawTopology(tr.isSimulated()), tr.oneIn(12)
 	tr.note("topology %s", tr.topology)
 	if tr.oneIn(2) {
 		tr.keptDir = t.TempDir()
@@ -58,9 +68,20 @@ func playTrial(t *testing.T, seed int, first lab.Backend, newBackend func() lab.
 		}
 	})
 	score.add("seeds")
+	if strings.Contains(tr.topology, speaksValkey) {
+		score.add("drawn: Valkey")
+	}
+	if tr.hasOnlyLibraries {
+		score.add("drawn: libraries without keys")
+	}
 	tr.open(first)
 	tr.members, tr.isHealthy = tr.firstMembers(), true
 	tr.awaitHealth()
+	if tr.keptDir != "" && tr.oneIn(2) { // so that the first run already has saved data to lose
+		tr.writeKeys()
+		tr.note("# reopen")
+		tr.reopen(tr.keptDir)
+	}
 	for _, moves := range []int{2 + tr.IntN(3), tr.IntN(3)} {
 		for range moves {
 			tr.writeKeys()
@@ -68,8 +89,13 @@ func playTrial(t *testing.T, seed int, first lab.Backend, newBackend func() lab.
 		}
 		tr.writeKeys()
 		tr.end()
+		if tr.isOver {
+			return
+		}
 	}
 }
+
+func (tr *trial) isSimulated() bool { return tr.killer != nil }
 
 func (tr *trial) note(format string, args ...any) {
 	tr.diary = append(tr.diary, fmt.Sprintf(format, args...))
@@ -88,18 +114,39 @@ func (tr *trial) firstMembers() []string {
 
 // open starts a lab as `redislab up` does, and makes it the trial's.
 func (tr *trial) open(b lab.Backend, opts ...lab.Option) {
+	if err := tr.tryOpen(b, opts...); err != nil {
+		tr.fail("the lab doesn't start", "%v", err)
+	}
+}
+
+// tryOpen is open for a start that may fail, but must not hang.
+func (tr *trial) tryOpen(b lab.Backend, opts ...lab.Option) error {
 	if tr.keptDir != "" {
 		opts = append(opts, lab.Dir(tr.keptDir))
+	}
+	var starting *lab.Lab // a start that fails has events too
+	opts = append(opts, func(l *lab.Lab) { starting = l })
+	if tr.keptDir != "" && tr.isSimulated() {
+		b = tr.killer.watch(b)
+		opts = append(opts, tr.killer.listenTo)
 	}
 	ctx, cancel := context.WithTimeout(tr.t.Context(), hangTime)
 	defer cancel()
 	l, err := lab.Start(ctx, topologyOf(tr.t, tr.topology), b, opts...)
-	if err != nil {
-		tr.fail("the lab doesn't start", "%v", err)
+	if err == nil {
+		tr.t.Cleanup(func() { _ = l.Close() }) // the endings judge what Close returns
+		tr.lab = l
 	}
-	tr.t.Cleanup(func() { _ = l.Close() }) // the endings judge what Close returns
-	tr.lab = l
+	if ctx.Err() != nil {
+		tr.fail("a start hangs", "it took %s: %v", hangTime, err)
+	}
+	if tr.keptDir != "" {
+		tr.readNotices(starting, err)
+	}
+	return err
 }
+
+func (tr *trial) isCluster() bool { return strings.HasPrefix(tr.topology, "cluster") }
 
 func (tr *trial) look() situation {
 	return situation{tr.dice, tr.lab.View(tr.t.Context()), tr.topology}
@@ -109,7 +156,7 @@ func (tr *trial) supports(line string) bool {
 	return lab.Scenario{Lines: []lab.TypedLine{{Line: line}}}.CheckBackend(tr.lab.Backend()) == nil
 }
 
-func (tr *trial) disturb() { tr.isHealthy, tr.wasDisturbed = false, true }
+func (tr *trial) disturb() { tr.isHealthy, tr.wasDisturbed, tr.saved.isAtRisk = false, true, true }
 
 // outcome is the result of a typed line.
 type outcome struct {
@@ -136,10 +183,12 @@ func (tr *trial) accept(o outcome) error {
 	if o.hasHung {
 		tr.fail("a command hangs", "%q took %s", o.line, hangTime)
 	}
+	spec, args := lab.LookupCommand(o.line)
+	tr.saved.noteCommand(spec.Name, tr.isCluster())
 	if o.err != nil {
 		return o.err
 	}
-	switch spec, args := lab.LookupCommand(o.line); spec.Name {
+	switch spec.Name {
 	case "new-node":
 		tr.members = append(tr.members, o.answer)
 	case "remove-node":
@@ -180,31 +229,9 @@ func (tr *trial) awaitHealth() {
 // recover repairs all faults. A lab that doesn't recover stays disturbed, since some faults need a person.
 func (tr *trial) recover() {
 	if !tr.isHealthy {
+		tr.saved.isAtRisk = true // a repair may erase data
 		tr.isHealthy = tr.try("settle 30s") == nil
 	}
-}
-
-// writeKeys writes a key at each master and each writable replica, and sometimes deletes one. In a cluster, the key
-// is in the slot that a reshard takes first.
-func (tr *trial) writeKeys() {
-	s := tr.look()
-	ids := s.ids(s.takesWrites)
-	if s.has("replica-read-only=no") && tr.oneIn(2) {
-		ids = append(ids, s.ids(isReplica)...)
-	}
-	for _, id := range ids {
-		tr.keyCount++
-		key := fmt.Sprint(trialKeyPrefix, tr.keyCount)
-		if s.IsCluster() {
-			key += view.KeyIn(s.SlotsOf(id)[0].First) // a hash tag
-		}
-		tr.local[key] = isReplica(s.Node(id))
-		if tr.must("@"+id+" SET "+key+" 1") == nil && tr.oneIn(6) {
-			_ = tr.must("@" + id + " SAVE") // so that a file has what the memory lacks
-			tr.deleted[key] = tr.must("@"+id+" DEL "+key) == nil
-		}
-	}
-	tr.wait("200ms")
 }
 
 func (tr *trial) wait(duration string) {
@@ -262,6 +289,7 @@ func (tr *trial) removeNode(id string) {
 	if tr.look().isRemovable(id) && !slices.Contains(tr.edited, id) {
 		run = tr.must
 	}
+	tr.prepareRemoval(id)
 	before := tr.holdings(tr.lab.MustNode(id))
 	if run("remove-node "+id) == nil {
 		tr.checkRemoval(id, before)
@@ -311,9 +339,8 @@ func (tr *trial) strandLastCopy(s situation) {
 		"restart " + master}
 	switch {
 	case s.has("replica-read-only=no") && tr.oneIn(2):
-		tr.keyCount++
-		key := fmt.Sprint(trialKeyPrefix, tr.keyCount)
-		tr.local[key] = tr.must("@"+replica+" SET "+key+" 1") == nil
+		item, err := tr.set(replica, tr.newName(trialKeyPrefix), "")
+		tr.local[item] = err == nil
 		lines = lines[:1]
 	case tr.oneIn(3):
 		lines = append(lines, "restart "+replica)

@@ -1,8 +1,12 @@
 package lab_test
 
 // The test of features together. A seed draws a lab (together_draw_test.go) and types commands at it
-// (together_play_test.go). It then reopens, rewinds, resets or replays that lab (together_endings_test.go), and does
-// all of that once more. The judge (together_judge_test.go) reads the nodes' memory and files itself.
+// (together_play_test.go, together_writes_test.go). It then reopens, rewinds, resets or replays that lab
+// (together_endings_test.go), and does all of that once more. A lab in a kept folder may be killed
+// (together_kill_test.go), and may start next with other settings or another topology (together_reopen_test.go).
+//
+// The judge (together_judge_test.go) reads the nodes' memory and files (together_files_test.go) itself. It also follows
+// what a clean end has saved through all later starts (together_saved_test.go).
 //
 //	make test PKG=./lab TESTFLAGS='-run TestFeaturesTogether$$ -seeds 5001-6000 -v -timeout 0'
 

@@ -1,0 +1,267 @@
+package lab_test
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"maps"
+	"math/rand/v2"
+	"net"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing/synctest"
+	"time"
+
+	"redislab/lab"
+	"redislab/lab/inproc"
+	"redislab/lab/internal/lists"
+	"redislab/lab/internal/testkit"
+)
+
+// A test can't kill a lab in its own process. Instead, it reads the kept folder at the instant of the kill, lets the
+// lab finish and close, and then puts the folder back as it was.
+
+// killAndReopen kills the lab between two commands, during a long one, or during Close. It then starts the next lab.
+func (tr *trial) killAndReopen() {
+	line, after := tr.drawLongCommand(), "a kill between commands"
+	switch roll := tr.IntN(8); {
+	case roll < 3 && line != "":
+		after = "a kill during " + strings.Fields(line)[0]
+		tr.killDuringCommand(line)
+	case roll < 5 && line != "":
+		tr.command(line, staysHealthy)
+		tr.killBetweenCommands()
+	case tr.oneIn(2):
+		after = "a kill during Close"
+		tr.killDuringClose()
+	default:
+		tr.killBetweenCommands()
+	}
+	switch tr.IntN(8) {
+	case 0:
+		tr.startChanged()
+	case 1:
+		tr.killDuringStart()
+		tr.startAgain("a kill during Start")
+	default:
+		tr.startAgain(after)
+	}
+}
+
+// drawLongCommand returns "" if the command that it has drawn isn't possible now.
+func (tr *trial) drawLongCommand() string {
+	s := tr.look()
+	line := tr.pick("new-node "+s.newNode(), "remove-node "+s.removeNode())
+	if s.IsCluster() && !tr.oneIn(5) {
+		line = tr.pick("reshard "+s.reshard(), "reshard "+s.reshard(), "remove-node "+words(s.any(s.takesWrites)))
+	}
+	if strings.Contains(line, missing) {
+		return ""
+	}
+	return strings.TrimSpace(line)
+}
+
+func (tr *trial) killBetweenCommands() {
+	tr.score.add("drawn: a kill between commands")
+	had, keepers := tr.survivors(), tr.keepers()
+	tr.endRunAt(tr.killDuring("a pause between commands", func() {}), had, keepers)
+}
+
+func (tr *trial) killDuringCommand(line string) {
+	spec, args := lab.LookupCommand(line)
+	tr.score.add("drawn: a kill during " + spec.Name)
+	if spec.Name == "remove-node" {
+		tr.prepareRemoval(args[0])
+	}
+	tr.saved.noteCommand(spec.Name, tr.isCluster())
+	keepers := tr.keepers()
+	at := tr.killDuring("that command", func() { _ = tr.try(line) })
+	tr.endRunAt(at, tr.survivors(), keepers)
+	if spec.Name != "reshard" { // the node may or may not be a member, and may have left a folder
+		tr.members, tr.saved.isUnusual = nil, true
+	}
+}
+
+func (tr *trial) killDuringClose() {
+	tr.score.add("drawn: a kill during Close")
+	had, keepers := tr.survivors(), tr.keepers()
+	tr.endRunAt(tr.killDuring("Close", func() { _ = tr.closeLab() }), had, keepers)
+}
+
+// killDuringStart counts only the notices from before the kill.
+func (tr *trial) killDuringStart() {
+	tr.score.add("drawn: a kill during Start")
+	tr.note("# start %s", tr.topology)
+	named, diaryLength := maps.Clone(tr.saved.named), len(tr.diary)
+	var err error
+	at := tr.killDuring("Start", func() { err = tr.tryOpen(tr.newBackend()) })
+	if err == nil {
+		_ = tr.lab.Close() // what it saves is thrown away
+	}
+	testkit.Must(tr.t, at.folder.restore(tr.keptDir))
+	tr.saved.named, tr.diary = named, append(tr.diary[:diaryLength], lists.Last(tr.diary))
+	tr.acceptNotices(at.notices)
+}
+
+// endRunAt ends the lab as if it had been killed at an instant. had is what its nodes had in memory.
+func (tr *trial) endRunAt(at killInstant, had keySet, keepers []string) {
+	_ = tr.lab.Close() // what it saves is thrown away
+	testkit.Must(tr.t, at.folder.restore(tr.keptDir))
+	tr.excuseLosses(had.within(tr.keysInFoldersOf(keepers)))
+	tr.isHealthy, tr.wasDisturbed = false, true
+}
+
+// killDuring runs f, and returns one of its steps or its end, each with the same chance.
+func (tr *trial) killDuring(what string, f func()) killInstant {
+	tr.killer.arm(tr.keptDir, tr.Uint64())
+	f()
+	at, steps := tr.killer.disarm()
+	testkit.Must(tr.t, at.err)
+	tr.note("# the lab is killed at step %d of %d of %s", at.step, steps, what)
+	return at
+}
+
+// killInstant is what a kill leaves.
+type killInstant struct {
+	step    int
+	folder  folderImage
+	notices []string
+	err     error
+}
+
+// killer chooses the instant of a kill. Much of a lab's work takes no simulated time, so the killer counts steps
+// instead: the launches of nodes, and what the lab sends to nodes.
+type killer struct {
+	mu        sync.Mutex
+	lab       *lab.Lab
+	dir       string
+	random    *rand.Rand // nil unless a kill is due
+	steps     int
+	isReading bool
+	chosen    killInstant
+}
+
+// listenTo is a lab.Option.
+func (k *killer) listenTo(l *lab.Lab) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.lab = l
+}
+
+func (k *killer) arm(dir string, seed uint64) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.dir, k.random, k.steps = dir, rand.New(rand.NewPCG(seed, 0)), 0
+}
+
+func (k *killer) disarm() (chosen killInstant, steps int) {
+	k.step()
+	k.mu.Lock()
+	k.random = nil
+	k.mu.Unlock()
+	time.Sleep(time.Nanosecond) // simulated time passes only after a step in another goroutine has finished
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return k.chosen, k.steps
+}
+
+// step may take the present instant in place of the one chosen so far.
+func (k *killer) step() {
+	if !k.beginReading() {
+		return
+	}
+	synctest.Wait() // nothing changes a file from here on
+	folder, err := readFolderImage(k.dir)
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.chosen, k.isReading = killInstant{k.steps, folder, noticeTexts(k.lab), err}, false
+}
+
+// beginReading chooses the nth step with a chance of 1/n, so that all steps have the same chance in the end.
+func (k *killer) beginReading() bool {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if k.random == nil || k.isReading {
+		return false
+	}
+	k.steps++
+	k.isReading = k.random.IntN(k.steps) == 0
+	return k.isReading
+}
+
+// watch returns a simulated backend that reports its steps.
+func (k *killer) watch(b lab.Backend) lab.Backend { return watchedBackend{b.(*inproc.Backend), k} }
+
+type watchedBackend struct {
+	*inproc.Backend
+	killer *killer
+}
+
+func (b watchedBackend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance, error) {
+	b.killer.step()
+	defer b.killer.step()
+	return b.Backend.Launch(ctx, spec)
+}
+
+func (b watchedBackend) Dial(ctx context.Context, from, addr string) (net.Conn, error) {
+	conn, err := b.Backend.Dial(ctx, from, addr)
+	if err != nil || from != lab.LabEnd {
+		return conn, err
+	}
+	return watchedConn{conn, b.killer}, nil
+}
+
+type watchedConn struct {
+	net.Conn
+	killer *killer
+}
+
+func (c watchedConn) Write(p []byte) (int, error) {
+	c.killer.step()
+	return c.Conn.Write(p)
+}
+
+// folderImage is all that a folder holds, parents first.
+type folderImage []imageEntry
+
+type imageEntry struct {
+	path string
+	info fs.FileInfo
+	data []byte
+}
+
+func readFolderImage(dir string) (image folderImage, err error) {
+	err = filepath.Walk(dir, func(path string, info fs.FileInfo, err error) error {
+		var data []byte
+		if err == nil && !info.IsDir() {
+			data, err = os.ReadFile(path)
+		}
+		image = append(image, imageEntry{path, info, data})
+		return err
+	})
+	return image, err
+}
+
+// restore replaces dir, from which the image was read. It keeps the files' times, and the hard links between them.
+func (image folderImage) restore(dir string) error {
+	errs := []error{os.RemoveAll(dir)}
+	for i, e := range image {
+		errs = append(errs, e.restore(image[:i]))
+	}
+	return errors.Join(errs...)
+}
+
+func (e imageEntry) restore(earlier folderImage) error {
+	if e.info.IsDir() {
+		return os.Mkdir(e.path, e.info.Mode().Perm())
+	}
+	for _, other := range earlier {
+		if os.SameFile(e.info, other.info) {
+			return os.Link(other.path, e.path)
+		}
+	}
+	modified := e.info.ModTime()
+	return errors.Join(os.WriteFile(e.path, e.data, e.info.Mode().Perm()), os.Chtimes(e.path, modified, modified))
+}
