@@ -286,12 +286,13 @@ func (s situation) canFailOver() bool {
 	return len(sentinels) == 0 || len(s.ids(isReplica)) > 0
 }
 
+func (s situation) hasManySlots(n lab.NodeView) bool {
+	return isMaster(n) && slices.ContainsFunc(s.SlotsOf(n.ID), func(r lab.Slots) bool { return r.Last-r.First > 200 })
+}
+
 // slotEnds returns the source and the target of a move. A master without slots is the favourite target.
 func (s situation) slotEnds() (from, to string) {
-	hasMany := func(n lab.NodeView) bool {
-		return isMaster(n) && slices.ContainsFunc(s.SlotsOf(n.ID), func(r lab.Slots) bool { return r.Last-r.First > 200 })
-	}
-	ends := s.twoOf(hasMany, isMaster)
+	ends := s.twoOf(s.hasManySlots, isMaster)
 	if empty := s.any(func(n lab.NodeView) bool { return isMaster(n) && !s.hasSlots(n) }); empty != "" {
 		ends[1] = empty
 	}

@@ -30,10 +30,11 @@ func (tr *trial) killAndReopen() {
 	case roll < 3 && line != "":
 		after = "a kill during " + strings.Fields(line)[0]
 		tr.killDuringCommand(line)
-	case roll < 5 && line != "":
+	case roll < 6 && line != "":
+		after = "a kill that follows " + strings.Fields(line)[0]
 		tr.command(line, staysHealthy)
 		tr.killBetweenCommands()
-	case tr.oneIn(2):
+	case !tr.oneIn(3):
 		after = "a kill during Close"
 		tr.killDuringClose()
 	default:
@@ -53,9 +54,19 @@ func (tr *trial) killAndReopen() {
 // drawLongCommand returns "" if the command that it has drawn isn't possible now.
 func (tr *trial) drawLongCommand() string {
 	s := tr.look()
-	line := tr.pick("new-node "+s.newNode(), "remove-node "+s.removeNode())
-	if s.IsCluster() && !tr.oneIn(5) {
-		line = tr.pick("reshard "+s.reshard(), "reshard "+s.reshard(), "remove-node "+words(s.any(s.takesWrites)))
+	smallMaster := s.any(func(n lab.NodeView) bool { return s.takesWrites(n) && !s.hasManySlots(n) })
+	var line string
+	switch {
+	case !s.IsCluster():
+		line = tr.pick("new-node "+s.newNode(), "remove-node "+s.removeNode())
+	case smallMaster != "" && !tr.oneIn(4):
+		line = "remove-node " + smallMaster
+	case tr.oneIn(12): // moving thousands of slots costs as much as ten seeds
+		line = "remove-node " + s.removeNode()
+	case tr.oneIn(8):
+		line = "new-node " + s.newNode()
+	default:
+		line = "reshard " + s.reshard()
 	}
 	if strings.Contains(line, missing) {
 		return ""

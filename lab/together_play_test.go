@@ -63,7 +63,7 @@ func playTrial(t *testing.T, seed int, first lab.Backend, newBackend func() lab.
 		tr.note("# in a kept folder")
 	}
 	t.Cleanup(func() {
-		if t.Failed() {
+		if t.Failed() || *togetherSeeds == fmt.Sprintf("%d-%[1]d", seed) {
 			t.Logf("repeat this with -seeds %d-%[1]d:\n%s", seed, strings.Join(tr.diary, "\n"))
 		}
 	})
@@ -77,10 +77,8 @@ func playTrial(t *testing.T, seed int, first lab.Backend, newBackend func() lab.
 	tr.open(first)
 	tr.members, tr.isHealthy = tr.firstMembers(), true
 	tr.awaitHealth()
-	if tr.keptDir != "" && tr.oneIn(2) { // so that the first run already has saved data to lose
-		tr.writeKeys()
-		tr.note("# reopen")
-		tr.reopen(tr.keptDir)
+	if tr.keptDir != "" && (tr.isCluster() || tr.oneIn(2)) {
+		tr.saveFirstData()
 	}
 	for _, moves := range []int{2 + tr.IntN(3), tr.IntN(3)} {
 		for range moves {
@@ -93,6 +91,17 @@ func playTrial(t *testing.T, seed int, first lab.Backend, newBackend func() lab.
 			return
 		}
 	}
+}
+
+// saveFirstData gives the first run saved data to lose. A cluster may get a master with few slots, which is quick to
+// remove.
+func (tr *trial) saveFirstData() {
+	if tr.isCluster() && tr.oneIn(2) {
+		tr.growCluster()
+	}
+	tr.writeKeys()
+	tr.note("# reopen")
+	tr.reopen(tr.keptDir)
 }
 
 func (tr *trial) isSimulated() bool { return tr.killer != nil }
