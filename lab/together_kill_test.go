@@ -10,9 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"sync"
 	"testing/synctest"
-	"time"
 
 	"redislab/lab"
 	"redislab/lab/inproc"
@@ -32,6 +30,7 @@ func (tr *trial) killAndReopen() {
 		tr.killDuringCommand(line)
 	case roll < 6 && line != "":
 		after = "a kill that follows " + strings.Fields(line)[0]
+		tr.score.add("drawn: " + after)
 		tr.command(line, staysHealthy)
 		tr.killBetweenCommands()
 	case !tr.oneIn(3):
@@ -77,7 +76,7 @@ func (tr *trial) drawLongCommand() string {
 func (tr *trial) killBetweenCommands() {
 	tr.score.add("drawn: a kill between commands")
 	had, keepers := tr.survivors(), tr.keepers()
-	tr.endRunAt(tr.killDuring("a pause between commands", func() {}), had, keepers)
+	tr.endRunAt(tr.killDuring("between commands", func() {}), had, keepers)
 }
 
 func (tr *trial) killDuringCommand(line string) {
@@ -88,7 +87,7 @@ func (tr *trial) killDuringCommand(line string) {
 	}
 	tr.saved.noteCommand(spec.Name, tr.isCluster())
 	keepers := tr.keepers()
-	at := tr.killDuring("that command", func() { _ = tr.try(line) })
+	at := tr.killDuring("during that command", func() { _ = tr.try(line) })
 	tr.endRunAt(at, tr.survivors(), keepers)
 	if spec.Name != "reshard" { // the node may or may not be a member, and may have left a folder
 		tr.members, tr.saved.isUnusual = nil, true
@@ -98,7 +97,7 @@ func (tr *trial) killDuringCommand(line string) {
 func (tr *trial) killDuringClose() {
 	tr.score.add("drawn: a kill during Close")
 	had, keepers := tr.survivors(), tr.keepers()
-	tr.endRunAt(tr.killDuring("Close", func() { _ = tr.closeLab() }), had, keepers)
+	tr.endRunAt(tr.killDuring("during Close", func() { _ = tr.closeLab() }), had, keepers)
 }
 
 // killDuringStart counts only the notices from before the kill.
@@ -107,7 +106,7 @@ func (tr *trial) killDuringStart() {
 	tr.note("# start %s", tr.topology)
 	named, diaryLength := maps.Clone(tr.saved.named), len(tr.diary)
 	var err error
-	at := tr.killDuring("Start", func() { err = tr.tryOpen(tr.newBackend()) })
+	at := tr.killDuring("during Start", func() { err = tr.tryOpen(tr.newBackend()) })
 	if err == nil {
 		_ = tr.lab.Close() // what it saves is thrown away
 	}
@@ -125,12 +124,12 @@ func (tr *trial) endRunAt(at killInstant, had keySet, keepers []string) {
 }
 
 // killDuring runs f, and returns one of its steps or its end, each with the same chance.
-func (tr *trial) killDuring(what string, f func()) killInstant {
+func (tr *trial) killDuring(when string, f func()) killInstant {
 	tr.killer.arm(tr.keptDir, tr.Uint64())
 	f()
 	at, steps := tr.killer.disarm()
 	testkit.Must(tr.t, at.err)
-	tr.note("# the lab is killed at step %d of %d of %s", at.step, steps, what)
+	tr.note("# the lab is killed %s, at step %d of %d", when, at.step, steps)
 	return at
 }
 
@@ -145,61 +144,55 @@ type killInstant struct {
 // killer chooses the instant of a kill. Much of a lab's work takes no simulated time, so the killer counts steps
 // instead: the launches of nodes, and what the lab sends to nodes.
 type killer struct {
-	mu        sync.Mutex
-	lab       *lab.Lab
-	dir       string
-	random    *rand.Rand // nil unless a kill is due
-	steps     int
-	isReading bool
-	chosen    killInstant
+	turn   chan struct{} // a lock; synctest.Wait would never return while a goroutine waits for a sync.Mutex
+	lab    *lab.Lab
+	dir    string
+	random *rand.Rand // nil unless a kill is due
+	steps  int
+	chosen killInstant
 }
+
+func newKiller() *killer { return &killer{turn: make(chan struct{}, 1)} }
+
+func (k *killer) lock()   { k.turn <- struct{}{} }
+func (k *killer) unlock() { <-k.turn }
 
 // listenTo is a lab.Option.
 func (k *killer) listenTo(l *lab.Lab) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
+	k.lock()
+	defer k.unlock()
 	k.lab = l
 }
 
 func (k *killer) arm(dir string, seed uint64) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
+	k.lock()
+	defer k.unlock()
 	k.dir, k.random, k.steps = dir, rand.New(rand.NewPCG(seed, 0)), 0
 }
 
+// disarm counts the present instant as the last step.
 func (k *killer) disarm() (chosen killInstant, steps int) {
 	k.step()
-	k.mu.Lock()
+	k.lock()
+	defer k.unlock()
 	k.random = nil
-	k.mu.Unlock()
-	time.Sleep(time.Nanosecond) // simulated time passes only after a step in another goroutine has finished
-	k.mu.Lock()
-	defer k.mu.Unlock()
 	return k.chosen, k.steps
 }
 
-// step may take the present instant in place of the one chosen so far.
+// step chooses the nth step with a chance of 1/n, so that all steps have the same chance in the end.
 func (k *killer) step() {
-	if !k.beginReading() {
+	k.lock()
+	defer k.unlock()
+	if k.random == nil {
+		return
+	}
+	k.steps++
+	if k.random.IntN(k.steps) != 0 {
 		return
 	}
 	synctest.Wait() // nothing changes a file from here on
 	folder, err := readFolderImage(k.dir)
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	k.chosen, k.isReading = killInstant{k.steps, folder, noticeTexts(k.lab), err}, false
-}
-
-// beginReading chooses the nth step with a chance of 1/n, so that all steps have the same chance in the end.
-func (k *killer) beginReading() bool {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if k.random == nil || k.isReading {
-		return false
-	}
-	k.steps++
-	k.isReading = k.random.IntN(k.steps) == 0
-	return k.isReading
+	k.chosen = killInstant{k.steps, folder, noticeTexts(k.lab), err}
 }
 
 // watch returns a simulated backend that reports its steps.

@@ -54,7 +54,7 @@ func playTrial(t *testing.T, seed int, first lab.Backend, newBackend func() lab.
 	tr.deleted, tr.local, tr.frozen = keySet{}, keySet{}, map[string]keySet{}
 	tr.values, tr.saved = map[string]string{}, newSavedData()
 	if first.Capabilities().SimulatedTime {
-		tr.killer = &killer{}
+		tr.killer = newKiller()
 	}
 	tr.topology, tr.hasOnlyLibraries = tr.drawTopology(tr.isSimulated()), tr.oneIn(12)
 	tr.note("topology %s", tr.topology)

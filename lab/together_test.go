@@ -49,7 +49,11 @@ func TestFeaturesTogether(t *testing.T) {
 	for _, seed := range chosenSeeds(t, testset.Count(2, testset.SampleSize(80, 1000))) {
 		t.Run(strconv.Itoa(seed), func(t *testing.T) {
 			inproc.Repeat(t, uint64(seed), func(t *testing.T, first *inproc.Backend) {
-				newBackend := func() lab.Backend { return inproc.Sim(inproc.Seed(uint64(seed))) }
+				newBackend := func() lab.Backend {
+					b := inproc.Sim(inproc.Seed(uint64(seed)))
+					b.Faults().(interface{ Stagger() }).Stagger() // as Repeat does for the first
+					return b
+				}
 				playTrial(t, seed, first, newBackend, score)
 			})
 		})
