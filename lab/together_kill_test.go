@@ -29,9 +29,12 @@ func (tr *trial) killAndReopen() {
 		after = "a kill during " + strings.Fields(line)[0]
 		tr.killDuringCommand(line)
 	case roll < 6 && line != "":
-		after = "a kill that follows " + strings.Fields(line)[0]
-		tr.score.add("drawn: " + after)
+		members := len(tr.members)
 		tr.command(line, staysHealthy)
+		if len(tr.members) != members || strings.HasPrefix(line, "reshard") {
+			after = "a kill that follows " + strings.Fields(line)[0]
+			tr.score.add("drawn: " + after)
+		}
 		tr.killBetweenCommands()
 	case !tr.oneIn(3):
 		after = "a kill during Close"
@@ -57,7 +60,7 @@ func (tr *trial) drawLongCommand() string {
 	var line string
 	switch {
 	case !s.IsCluster():
-		line = tr.pick("new-node "+s.newNode(), "remove-node "+s.removeNode())
+		line = tr.pick("new-node "+s.newNode(), "remove-node "+words(s.any(isReplica)))
 	case smallMaster != "" && !tr.oneIn(4):
 		line = "remove-node " + smallMaster
 	case tr.oneIn(12): // moving thousands of slots costs as much as ten seeds

@@ -58,7 +58,7 @@ func playTrial(t *testing.T, seed int, first lab.Backend, newBackend func() lab.
 	}
 	tr.topology, tr.hasOnlyLibraries = tr.drawTopology(tr.isSimulated()), tr.oneIn(12)
 	tr.note("topology %s", tr.topology)
-	if tr.oneIn(2) {
+	if tr.oneIn(2) || (tr.isCluster() && tr.oneIn(2)) { // a kept cluster has the most ways to lose data
 		tr.keptDir = t.TempDir()
 		tr.note("# in a kept folder")
 	}

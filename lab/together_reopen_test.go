@@ -73,16 +73,37 @@ func (tr *trial) checkLeavesNoTrace(foldersBefore []string) {
 	}
 }
 
-// reopenOtherwise closes the lab, and makes sure that the next start isn't an ordinary one.
+// reopenOtherwise closes the lab, and lets the next start differ from the last one, or kills it.
 func (tr *trial) reopenOtherwise() {
+	switchesAOF := tr.oneIn(8)
+	if switchesAOF {
+		tr.switchAppendOnly()
+	}
 	_, _ = tr.closeAndRecord() // closeLab has judged the error
 	tr.isHealthy, tr.wasDisturbed = false, true
-	if tr.isSimulated() && tr.oneIn(4) {
+	switch {
+	case switchesAOF:
+		tr.startAgain("CONFIG SET appendonly")
+	case tr.isSimulated() && tr.oneIn(5):
 		tr.killDuringStart()
 		tr.startAgain("a kill during Start")
-		return
+	default:
+		tr.startChanged()
 	}
-	tr.startChanged()
+}
+
+// switchAppendOnly makes the nodes write other files than the next start will load.
+func (tr *trial) switchAppendOnly() {
+	tr.score.add("drawn: CONFIG SET appendonly before the end")
+	s, value := tr.look(), "yes"
+	if s.has("appendonly=yes") {
+		value = "no"
+	}
+	for _, id := range s.ids(servesData) {
+		_ = tr.must("@" + id + " CONFIG SET appendonly " + value)
+	}
+	tr.saved.isUnusual = true
+	tr.writeKeys()
 }
 
 // startAgain starts the present topology after something else than a clean end.
