@@ -295,7 +295,8 @@ func (tr *trial) command(line string, e effect) {
 
 func (tr *trial) removeNode(id string) {
 	run := tr.try
-	if tr.look().isRemovable(id) && !slices.Contains(tr.edited, id) {
+	mayHaveUnusedFiles := tr.saved.isUnusual || slices.Contains(tr.edited, id)
+	if tr.look().isRemovable(id) && !mayHaveUnusedFiles {
 		run = tr.must
 	}
 	tr.prepareRemoval(id)

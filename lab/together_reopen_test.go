@@ -27,6 +27,7 @@ func (tr *trial) reopen(dir string) {
 		tr.awaitHealth()
 	}
 	if tr.isHealthy && !tr.saved.isUnusual {
+		maps.Copy(served, tr.served().within(tr.local)) // a master may get the data of its writable replica
 		tr.checkServes(served)
 	}
 	if tr.isHealthy && isOrdinary {
