@@ -84,7 +84,7 @@ func reviewKeptData(ctx context.Context, l *Lab) error {
 	for _, n := range l.Nodes() {
 		conn := n.readerConn()
 		defer conn.Close()
-		if m, ok := keptdir.AskMaster(ctx, v.Node(n.ID()), conn.Do); ok {
+		if m, ok := keptdir.AskMaster(ctx, v, n.ID(), conn.Do); ok {
 			served.Masters = append(served.Masters, m)
 		}
 	}

@@ -109,6 +109,15 @@ func TestStartKeepsWhatTheMastersLack(t *testing.T) {
 			{topology: valkey, script: "reshard 900 node-1 node-2; wait 1s", isKilled: true},
 			{topology: valkey, notice: lacks + `dump.rdb (missing: "hello")…`},
 		}, "before-start"},
+		"keys that no client reaches": {[]keptRun{
+			{topology: "cluster:3,0", script: write},
+			{topology: "cluster:3,0", script: "reshard 900 node-1 node-2; wait 1s", isKilled: true},
+			{topology: "cluster:3,0", notice: lacks + `dump.rdb (missing: "hello")…`},
+		}, "before-start"},
+		"a slot that is half moved": {[]keptRun{
+			{topology: "cluster:3,1" + aof, script: write + "; open-slot 866 node-2; move-keys 866 1; wait 2s"},
+			{topology: "cluster:3,1" + aof, notice: "the lab serves clients, but isn't fully ready…"},
+		}, ""},
 		"a library at a replica": {[]keptRun{
 			{topology: "one-to-one", script: "@node-1 " + loadLibrary + "; wait 1s; kill node-1"},
 			{topology: "one-to-one", notice: "…the master starts with that data", script: "@node-1 FCALL hi 0"},

@@ -20,7 +20,7 @@ type fileKind int
 const (
 	leftOut     fileKind = iota
 	description          // a configuration, a manifest or the note: it goes with the data
-	appendedTo             // a server may write into it
+	appendedTo           // a server may write into it
 	snapshot             // a server only replaces it, so a link keeps its content
 )
 

@@ -21,13 +21,18 @@ type Master struct {
 	memory  holdings.Copy
 	info    map[string]string
 	cluster *view.ClusterView // nil outside a cluster
+
+	// strandedSlots are those that it imports although their owner sends no client there. A node that starts with
+	// keys of another master's slot marks that slot in this way.
+	strandedSlots map[int]bool
 }
 
 // Prober sends commands to a node in one pipeline.
 type Prober func(ctx context.Context, commands ...[]string) ([]resp.Value, error)
 
 // AskMaster reports false for a node that isn't a master, is still loading, or doesn't answer.
-func AskMaster(ctx context.Context, seen view.NodeView, probe Prober) (Master, bool) {
+func AskMaster(ctx context.Context, v view.View, id string, probe Prober) (Master, bool) {
+	seen := v.Node(id)
 	if seen.State != view.StateUp || seen.Role == view.SentinelRole {
 		return Master{}, false
 	}
@@ -45,17 +50,43 @@ func AskMaster(ctx context.Context, seen view.NodeView, probe Prober) (Master, b
 	now.ReadInfo(m.info, nil)
 	m.memory = holdings.InMemory(now)
 	m.memory.Contents = holdings.LiveContents(query, m.isInCluster())
+	m.strandedSlots = strandedSlotsOf(v, seen)
 	return m, now.Role == view.Master && !m.memory.MayHaveMore
 }
 
-func (m Master) contents() holdings.Contents { return m.memory.Contents }
+func strandedSlotsOf(v view.View, n view.NodeView) map[int]bool {
+	slots := map[int]bool{}
+	if n.Cluster == nil {
+		return slots
+	}
+	for _, open := range n.Cluster.Open {
+		source := v.Node(open.From).Cluster
+		if open.To == n.ID && (source == nil || !slices.Contains(source.Open, open)) {
+			slots[open.Slot] = true
+		}
+	}
+	return slots
+}
+
+// contents has the keys that clients can reach.
+func (m Master) contents() holdings.Contents {
+	isStranded := func(key holdings.Key) bool { return !key.IsLibrary() && m.strandedSlots[slotOf(key)] }
+	return func(wanted []holdings.Key) (holdings.Digests, error) {
+		return m.memory.Contents(slices.DeleteFunc(slices.Clone(wanted), isStranded))
+	}
+}
+
+func slotOf(key holdings.Key) int { return slot.Of([]byte(key.Name)) }
 
 func (m Master) isInCluster() bool { return m.info["cluster_enabled"] == "1" }
 
-// stillHas reports whether the master has removed no key of the set that it has loaded, except by expiry.
+// stillHas reports whether the master serves every key of the set that it has loaded, unless that key has expired.
 func (m Master) stillHas(s *dataSet, now time.Time) bool {
 	if m.info["evicted_keys"] != "0" || view.Number(m.info, "unexpected_error_replies", 0) > 0 {
 		return false // the second counts the commands of an append-only file that have failed
+	}
+	if len(m.strandedSlots) > 0 {
+		return m.ownsSlotsOf(s, now)
 	}
 	expired := view.Number(m.info, "expired_keys", 0) + view.Number(m.info, "rdb_last_load_keys_expired", 0)
 	if s.hasExactCount {
@@ -72,7 +103,7 @@ func (m Master) ownsSlotsOf(s *dataSet, now time.Time) bool {
 		return false
 	}
 	return !slices.ContainsFunc(all.Unexpired(now), func(key holdings.Key) bool {
-		return !key.IsLibrary() && !view.HasSlot(me.Slots, slot.Of([]byte(key.Name)))
+		return !key.IsLibrary() && !view.HasSlot(me.Slots, slotOf(key))
 	})
 }
 
