@@ -5,6 +5,7 @@ package scenario
 
 import (
 	"slices"
+	"sort"
 	"strings"
 	"time"
 
@@ -50,17 +51,25 @@ func Parse(text string, language Language) (f File, err error) {
 	if err := textfile.CheckSize(int64(len(text)), textfile.MaxLogSize); err != nil {
 		return f, say.Errorf("scenario: %w", "场景：%w", err)
 	}
-	defer func() { err = secret.HideError(err, text) }()
+	f, err = decodeAndParse(text, language)
+	if topology.IsTooLarge(err) { // it quotes nothing, and the search for passwords in a huge text takes seconds
+		return f, err
+	}
+	return f, secret.HideError(err, text)
+}
+
+func decodeAndParse(text string, language Language) (File, error) {
 	decoded, encodingErr := textfile.Decode([]byte(text))
 	if encodingErr == nil {
 		return parse(decoded, language)
 	}
 	// Comments and Redis values can hold any bytes, so a file in GBK or Latin-1 may still be a valid scenario.
 	withLF, _ := lineends.ToLF(text)
-	if f, err = parse(withLF, language); err != nil {
+	f, err := parse(withLF, language)
+	if err != nil && !topology.IsTooLarge(err) {
 		return f, say.Errorf("scenario, %w", "场景%w", encodingErr)
 	}
-	return f, nil
+	return f, err
 }
 
 func parse(text string, language Language) (f File, err error) {
@@ -89,6 +98,7 @@ func parse(text string, language Language) (f File, err error) {
 func (f *File) parseTopologyLines(lines []string) (next int, err error) {
 	var own []string
 	var numbers []int
+	var size topology.SizeLimit
 	for ; next < len(lines); next++ {
 		line := strings.TrimSpace(lines[next])
 		first, rest := textfile.CutWord(line)
@@ -105,6 +115,9 @@ func (f *File) parseTopologyLines(lines []string) (next int, err error) {
 			return next, f.setTopology(own, numbers)
 		}
 		own, numbers = append(own, textfile.CutComment(strings.TrimSpace(rest))), append(numbers, next+1)
+		if err := size.Add(own[len(own)-1]); err != nil {
+			return 0, say.Errorf("scenario, line %d: %w", "场景第 %d 行：%w", next+1, err)
+		}
 	}
 	if own == nil {
 		return 0, say.Errorf("scenario: it does not begin with \"topology NAME\"", "场景的第一行应为 \"topology NAME\"")
@@ -116,12 +129,14 @@ func (f *File) parseTopologyLines(lines []string) (next int, err error) {
 func (f *File) setTopology(lines []string, numbers []int) (err error) {
 	f.Topology = strings.Join(topology.Lines(strings.Join(lines, "\n")), "\n")
 	f.nodes, err = f.language.Nodes(f.Topology)
-	for i := 0; err != nil; i++ {
-		if _, early := f.language.Nodes(strings.Join(lines[:i+1], "\n")); i == len(lines)-1 || early != nil && early.Error() == err.Error() {
-			return say.Errorf("scenario, line %d: %w", "场景第 %d 行：%w", numbers[i], err)
-		}
+	if err == nil {
+		return nil
 	}
-	return nil
+	i := sort.Search(len(lines)-1, func(i int) bool {
+		_, early := f.language.Nodes(strings.Join(lines[:i+1], "\n"))
+		return early != nil && early.Error() == err.Error()
+	})
+	return say.Errorf("scenario, line %d: %w", "场景第 %d 行：%w", numbers[i], err)
 }
 
 func (f *File) parseLine(line string) error {

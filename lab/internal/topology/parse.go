@@ -21,11 +21,11 @@ const Names = "single, one-to-one, one-to-many[:REPLICAS], tree[:FANOUT,FANOUT�
 // ErrNoSuchTopology is wrapped in the error for an unknown shape.
 var ErrNoSuchTopology = say.Errorf("no such topology", "没有这种拓扑")
 
-// maxNodes is the largest number of nodes, so that a slip of the finger doesn't start thousands.
-const maxNodes = 250
-
 // Parse returns the topology that a text describes.
 func Parse(text string) (_ Plan, err error) {
+	if err := checkSize(text); err != nil {
+		return Plan{}, err
+	}
 	defer func() { err = secret.HideError(err, text) }()
 	lines := Lines(text)
 	words, ok := resp.SplitArgs(lines[0])
@@ -47,9 +47,6 @@ func Parse(text string) (_ Plan, err error) {
 		}
 		for id := range strings.SplitSeq(words[1], ",") {
 			more, err := t.addNodeLine(id, words[2:])
-			if err == nil && len(t.Nodes) > maxNodes {
-				err = errTooManyNodes()
-			}
 			if err != nil {
 				return Plan{}, say.Errorf("node %s: %w", "%s：%w", id, err)
 			}
@@ -84,10 +81,6 @@ func Lines(text string) (lines []string) {
 		return slices.Insert(lines, 0, "nodes")
 	}
 	return lines
-}
-
-func errTooManyNodes() error {
-	return say.Errorf("more than %d nodes", "节点超过 %d 个", maxNodes)
 }
 
 // takeOwnSettings applies those settings of the first line that concern the topology as a whole, and returns the others.
@@ -173,7 +166,7 @@ func parseShape(word string) (Plan, error) {
 	name, args, _ := strings.Cut(word, ":")
 	sizes, err := parseSizes(args, name == "cluster" || name == "sentinel")
 	if err == nil && countNodes(name, sizes) > maxNodes {
-		err = errTooManyNodes()
+		err = errTooManyNodes
 	}
 	if err != nil {
 		return Plan{}, say.Errorf("topology %q: %w", "拓扑 %q：%w", word, err)
