@@ -26,6 +26,9 @@ func (l *Lab) registerNode(ctx context.Context, s NodeSpec) (*Node, error) {
 	if err := lockFolders(l, s); err != nil {
 		return nil, err
 	}
+	if err := checkNodeRecordSizes(l, s); err != nil {
+		return nil, err
+	}
 	lease, err := l.addresses.Lease(ctx, s)
 	if err != nil {
 		return nil, err

@@ -30,7 +30,13 @@ func withKeptMembers(l *Lab, t Topology, isFree func(port int) bool) (Topology, 
 	}
 	asked := t.plan().WithAvailablePorts(isFree) // so that a removal changes no other node's port
 	asked.PortBases = nil
+	if err := checkRecordSizes(l.dir, members.FileName); err != nil {
+		return t, err
+	}
 	plan, notices := l.roster.Record.Open(l.dir, asked)
+	if err := checkNodeRecordSizes(l, plan.Nodes...); err != nil {
+		return t, err
+	}
 	for _, notice := range notices {
 		l.publishEvent(notice.Node, view.EventKeptData, notice.Text, nil)
 	}

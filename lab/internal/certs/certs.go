@@ -29,10 +29,13 @@ const (
 // The certificates are valid this long because simulated time begins in the year 2000, and a lab's clock can be set to any day.
 const firstYear, lastYear = 1990, 2190
 
+// FileNames returns the names of the files in the lab's folder, and in each node's.
+func FileNames() []string { return []string{CAFile, certFile, keyFile} }
+
 // foreignFile returns a file that Create would replace although no lab has written it, or "". A key belongs with the certificates.
 func foreignFile(dir string) string {
 	hasOwn := false
-	for _, name := range []string{CAFile, certFile, keyFile} {
+	for _, name := range FileNames() {
 		text, _ := os.ReadFile(filepath.Join(dir, name))
 		if len(text) == 0 || name == keyFile && hasOwn {
 			continue
@@ -73,7 +76,7 @@ func Create(dir string, hosts []string) (*tls.Config, error) {
 // CopyFiles copies the files that a node's configuration names from one folder to another.
 // A different file that is already there gets a backup.
 func CopyFiles(from, to string) error {
-	for _, name := range []string{CAFile, certFile, keyFile} {
+	for _, name := range FileNames() {
 		text, err := os.ReadFile(filepath.Join(from, name))
 		if err != nil {
 			return err

@@ -14,6 +14,7 @@ import (
 	"redislab/lab/internal/seal"
 	"redislab/lab/internal/topology"
 	"redislab/lab/say"
+	"redislab/lab/textfile"
 	"redislab/lab/view"
 )
 
@@ -110,8 +111,7 @@ func (r *Record) unstartedFolders() (ids []string) {
 		if specOf(r.now.plan.Nodes, id).ID != "" || slices.Contains(r.now.removed, id) {
 			continue
 		}
-		config, _ := os.ReadFile(filepath.Join(folder, nodeconf.FileName(backend.NodeSpec{}))) // other folders have none
-		if !nodeconf.IsOwn(string(config)) {
+		if !mayBeNodeFolder(folder) {
 			continue
 		}
 		if found, err := holdings.Files(os.DirFS(folder)); err != nil || len(found) > 0 {
@@ -119,6 +119,16 @@ func (r *Record) unstartedFolders() (ids []string) {
 		}
 	}
 	return ids
+}
+
+// mayBeNodeFolder reports whether a folder has a configuration file that a lab has written, or one that can't be read.
+func mayBeNodeFolder(folder string) bool {
+	path := filepath.Join(folder, nodeconf.ConfigName)
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+		return false
+	}
+	config, err := textfile.ReadBytes(path, textfile.MaxLogSize)
+	return err != nil || nodeconf.IsOwn(string(config))
 }
 
 // ClaimFolders notes that this lab starts its members. If another topology has removed one of them, that node's

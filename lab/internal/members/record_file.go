@@ -12,6 +12,7 @@ import (
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/topology"
 	"redislab/lab/say"
+	"redislab/lab/textfile"
 	"redislab/lab/view"
 	"redislab/node/files"
 )
@@ -69,7 +70,7 @@ func (s start) isFor(asked topology.Plan) bool {
 
 // readFile returns an empty file if there is none.
 func readFile(dir string) (f recordFile, err error) {
-	data, err := os.ReadFile(filepath.Join(dir, FileName))
+	data, err := textfile.ReadBytes(filepath.Join(dir, FileName), textfile.MaxLogSize)
 	if errors.Is(err, fs.ErrNotExist) {
 		return f, nil
 	}
