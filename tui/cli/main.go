@@ -38,7 +38,8 @@ func Main() {
 	ctx, _ := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP) // until the process ends
 	logging.Disable()                                                                                   // otherwise go-redis writes over the screen; the lessons show the same problems
 	ctx = withForcedExit(ctx)
-	forcedExiterFromContext(ctx).exit(execute(ctx, os.Args[1:], os.Stdout, os.Stderr))
+	out, errOut := standardStreams(ctx)
+	forcedExiterFromContext(ctx).exit(execute(ctx, os.Args[1:], out, errOut))
 }
 
 // The exit codes.
@@ -46,6 +47,8 @@ const (
 	exitOK     = 0
 	exitFailed = 1 // an error, or a check that did not hold
 	exitUsage  = 2 // a wrong command line
+
+	exitClosedOutput = 141 // what a shell reports for a program that SIGPIPE has ended
 )
 
 // usageError is a mistake on the command line.
@@ -77,7 +80,7 @@ func execute(ctx context.Context, args []string, out, errOut io.Writer) int {
 		return int(status)
 	case err == nil:
 		return exitOK
-	case errors.Is(err, errLessonsFailed):
+	case errors.Is(err, errLessonsFailed), isOnlyClosedOutput(err):
 		return exitFailed
 	}
 	err = secret.HideError(err, secret.Args(args))

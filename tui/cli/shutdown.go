@@ -29,6 +29,7 @@ type forcedExiter struct {
 	exitDelayCount  atomic.Int32 // see delayExit
 	exitCode        atomic.Int32 // to exit with
 	isQuiet         atomic.Bool  // the user's program has the terminal, and handles the signal
+	hasClosedOutput atomic.Bool  // a write has found that nobody reads any more
 
 	exitMu sync.Mutex
 }
@@ -56,7 +57,7 @@ func (s *forcedExiter) exitSoon() {
 			time.Sleep(exitGrace) // the command is about to return, with an exit code of its own
 		}
 	}
-	if s.exitCode.Load() != exitOK && !s.isQuiet.Load() {
+	if s.exitCode.Load() != exitOK && !s.isQuiet.Load() && !s.hasClosedOutput.Load() {
 		fmt.Fprintln(os.Stderr, say.Sprintf(lang, "redislab: interrupted", "redislab: 已中断"))
 	}
 	s.exit(int(s.exitCode.Load()))
@@ -82,5 +83,8 @@ func delayExit(ctx context.Context) (release func()) {
 func (s *forcedExiter) exit(code int) {
 	s.exitMu.Lock() // never unlocked: a second caller must not cut the removal short
 	lab.RemoveLeftovers(os.TempDir(), lab.Owner())
+	if s.hasClosedOutput.Load() {
+		code = exitClosedOutput
+	}
 	os.Exit(code)
 }

@@ -68,6 +68,7 @@ func runInForeground(ctx, labCtx context.Context, s *control.Server, p control.P
 	if p.Signals = signals; ctx.Err() != nil {
 		return 0, say.Errorf("%s has not started: %w", "%s 尚未启动：%w", p.Args[0], ctx.Err())
 	}
+	p.Stdout, p.Stderr = inheritable(p.Stdout), inheritable(p.Stderr)
 	life, kill := context.WithCancel(context.Background())
 	defer kill()
 	defer context.AfterFunc(labCtx, func() {
