@@ -70,7 +70,7 @@ func (l *Lab) bind(test *boundTest, awaitReady func()) {
 		l.Ledger().History().Bind(t)
 	}
 	warnOnce(l.backend.Capabilities().Warning().En)
-	logKeptData(t, l)
+	defer logKeptData(t, l) // the wait may add notices, and may end the test
 	t.Cleanup(l.endTest)
 	awaitReady()
 	l.beginStory(t, l.test.isSearch)

@@ -48,7 +48,8 @@ type Node struct {
 	clusterID      string // its ID in the cluster
 	lastSelfMember Member // what it last said about itself in the cluster
 
-	isSpare atomic.Bool // redis-cli --cluster has left it out of the cluster
+	isSpare    atomic.Bool // redis-cli --cluster has left it out of the cluster
+	isNewcomer bool        // its folder was empty, and it is to join the cluster that other folders have kept
 
 	probeLock    chan struct{} // holds one value while cachedProber is in use
 	cachedProber *prober

@@ -24,10 +24,19 @@ func (l *Lab) readyPredicates(v View) []Predicate {
 // WaitReady waits until all conditions of [Lab.Ready] hold and every replica has what its master had when the wait began. So whatever was
 // written before the call can be read from the replicas after it. Its error lists what is missing. If ctx has no deadline, it gives up
 // after eight minutes at most.
+//
+// A folder of [Dir] may keep a state that never gets ready, such as an open slot. So the call that completes a start
+// there, as in [Run], only needs a working master for every slot and group. An event of the kind [view.EventKeptData]
+// then says what is still open. Without such masters, the call fails within 30 seconds of the last progress.
 func (l *Lab) WaitReady(ctx context.Context) error {
-	err := waitReady(ctx, l)
-	if err == nil && l.starting.awaitsReady.Load() {
-		err = completeStart(ctx, l)
+	var err error
+	switch {
+	case !l.starting.awaitsReady.Load():
+		err = waitReady(ctx, l)
+	case l.KeepsDir():
+		err = completeKeptStart(ctx, l)
+	default:
+		err = completeStart(ctx, l, waitReady, detectFailures)
 	}
 	if errors.Is(err, context.Canceled) || errors.Is(err, ErrClosed) {
 		return err
@@ -35,17 +44,24 @@ func (l *Lab) WaitReady(ctx context.Context) error {
 	return l.Overload().Explain(err)
 }
 
-// completeStart ends the start of a lab that has become ready. It fails unless the lab is still ready then, with the masters that it began with.
-func completeStart(ctx context.Context, l *Lab) error {
+// startStep is a part of a lab's start that takes time.
+type startStep func(context.Context, *Lab) error
+
+// completeStart ends the start of a lab as soon as wait succeeds, and calls release for the failure timeouts. It fails
+// unless wait still succeeds then, and the lab has the masters that it began with.
+func completeStart(ctx context.Context, l *Lab, wait, release startStep) error {
+	if err := wait(ctx, l); err != nil {
+		return err
+	}
 	masters := l.Topology().plan().Incumbents()
 	if !l.isTempDir && l.Topology().isCluster() { // the kept nodes.conf files name them
 		masters = view.Incumbents(l.lastView())
 	}
 	if l.starting.hold.IsHeld() {
-		if err := detectFailures(ctx, l); err != nil {
+		if err := release(ctx, l); err != nil {
 			return err
 		}
-		if err := waitReady(ctx, l); err != nil {
+		if err := wait(ctx, l); err != nil {
 			return err
 		}
 	}
@@ -62,6 +78,13 @@ func completeStart(ctx context.Context, l *Lab) error {
 }
 
 func waitReady(ctx context.Context, l *Lab) error {
+	return waitForViews(ctx, l, func(v, goal View) []say.Text {
+		return append(view.Unmet(l.readyPredicates(v)), view.Lagging(v, goal)...)
+	})
+}
+
+// waitForViews waits until check finds nothing missing in a fresh view. goal is the first of these views.
+func waitForViews(ctx context.Context, l *Lab, check func(v, goal View) []say.Text) error {
 	l.pollAllNodes(l.ctx, refreshTimeout, true) // a poll that is already under way may be older than this call, so it cannot set the goal
 	var goal View
 	return l.life.WaitUntilMet(ctx, say.Text{En: "lab is not ready", Zh: "实验环境尚未就绪"}, func() []say.Text {
@@ -69,7 +92,7 @@ func waitReady(ctx context.Context, l *Lab) error {
 		if goal.Nodes == nil {
 			goal = v
 		}
-		return append(view.Unmet(l.readyPredicates(v)), view.Lagging(v, goal)...)
+		return check(v, goal)
 	})
 }
 

@@ -111,6 +111,10 @@ func SlotsClosed(v View) Predicate {
 		}
 	}
 	list := slices.SortedFunc(maps.Values(open), func(a, b say.Text) int { return cmp.Compare(a.En, b.En) })
+	const maxListed = 20 // a node opens each foreign slot of which it has loaded a key
+	if len(list) > maxListed {
+		list = append(list[:maxListed], say.Text{En: "…"})
+	}
 	return newPredicate(say.Textf("open slots %d", "迁移中的槽 %d", len(open)), len(open) == 0, list)
 }
 

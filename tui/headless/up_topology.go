@@ -70,7 +70,8 @@ func StartTopology(ctx context.Context, progress io.Writer, t lab.Topology, b la
 	stop := StartProgress(progress, status)
 	defer func() { stop() }()
 	l, err := lab.Start(ctx, t, b, append(opts, starting.Store, lab.HoldFailoversUntilReady())...)
-	if notices := keptDataNotices(starting.Load(), lang); notices != "" { // also if the start fails
+	notices, lastSeen := keptDataNotices(starting.Load(), 0, lang)
+	if notices != "" { // also if the start fails
 		stop()
 		_, _ = io.WriteString(progress, notices) // the events have them too
 		stop = StartProgress(progress, status)
@@ -78,7 +79,12 @@ func StartTopology(ctx context.Context, progress io.Writer, t lab.Topology, b la
 	if err != nil {
 		return nil, StartError(ctx, ports.WithPortAdvice(err))
 	}
-	if err := l.WaitReady(ctx); err != nil {
+	err = l.WaitReady(ctx)
+	stop()
+	if notices, _ = keptDataNotices(l, lastSeen, lang); notices != "" {
+		_, _ = io.WriteString(progress, notices) // the events have them too
+	}
+	if err != nil {
 		err = StartError(ctx, err)
 		if cerr := l.Close(); cerr != nil {
 			err = say.Errorf("%w; then: %w", "%w；然后：%w", err, cerr)
@@ -88,18 +94,20 @@ func StartTopology(ctx context.Context, progress io.Writer, t lab.Topology, b la
 	return l, nil
 }
 
-// keptDataNotices returns a line for each thing that a start has done with the data in a kept folder. l may be nil.
-func keptDataNotices(l *lab.Lab, lang kit.Lang) string {
+// keptDataNotices returns a line for each thing that a start says about a kept folder after the event with the number
+// after, and the number of the last such event. l may be nil.
+func keptDataNotices(l *lab.Lab, after uint64, lang kit.Lang) (text string, last uint64) {
 	if l == nil {
-		return ""
+		return "", after
 	}
 	var lines strings.Builder
 	for _, e := range l.Events() {
-		if e.Kind == view.EventKeptData {
+		if e.Kind == view.EventKeptData && e.Seq > after {
 			lines.WriteString("redislab: " + resp.EscapeControls(e.In(lang)) + "\n")
+			after = e.Seq
 		}
 	}
-	return lines.String()
+	return lines.String(), after
 }
 
 // StartError returns the error of a failed start. If ctx has ended, it says that instead: err then only names the call
@@ -252,8 +260,10 @@ func PrintNodes(w io.Writer, l *lab.Lab, api *control.Server, lang kit.Lang) err
 	}
 	var ready []string
 	for _, p := range l.Ready() {
-		name, _ := p.In(lang)
-		ready = append(ready, name)
+		if p.OK { // in a kept folder, a notice has named the others
+			name, _ := p.In(lang)
+			ready = append(ready, name)
+		}
 	}
 	_, err := fmt.Fprintf(w, i18n.UpNodesReady.In(lang)+"\n", strings.Join(ready, ", "))
 	return err

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"redislab/exercises/kit"
+	"redislab/lab"
 	"redislab/lab/inproc"
 	"redislab/tui/headless"
 )
@@ -34,4 +35,25 @@ func TestUpListsHowToReachEachNode(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestUpSaysWhatIsOpenInAKeptFolder(t *testing.T) {
+	inproc.Bubble(t, func(t *testing.T) {
+		dir := lab.Dir(t.TempDir())
+		l := lab.Run(t, lab.Cluster(3, 0), inproc.Sim(), dir)
+		if err := errors.Join(l.Do(t.Context(), "open-slot 866 node-2"), l.Close()); err != nil {
+			t.Fatal(err)
+		}
+		var progress, out strings.Builder
+		l, err := headless.StartTopology(t.Context(), &progress, lab.Cluster(3, 0), inproc.Sim(), kit.En, dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := errors.Join(headless.PrintNodes(&out, l, nil, kit.En), l.Close()); err != nil {
+			t.Fatal(err)
+		}
+		if strings.Count(progress.String(), "`fix-slots`") != 1 || strings.Contains(out.String(), "open slots") {
+			t.Errorf("notices = %q, output = %q; want the open slot once, and not as ready", &progress, &out)
+		}
+	})
 }

@@ -3,6 +3,7 @@ package nodeconf
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"redislab/node/version"
@@ -66,6 +67,56 @@ func (d Deployment) UpdateNodesConf(text string) string {
 		}
 	}
 	return strings.Join(lines, "\n")
+}
+
+// nodeLineFields is how many fields a node's line in nodes.conf has before its slots.
+const nodeLineFields = 8
+
+// NodesConfFromPeers returns a nodes.conf for a node that has lost its own, made from the files of other nodes. Of
+// those that know its ID, the one with its highest epoch counts. ok is false if none knows the ID.
+func NodesConfFromPeers(peers []string, id string) (text string, ok bool) {
+	highest := -1
+	for _, peer := range peers {
+		for line := range strings.Lines(peer) {
+			f := strings.Fields(line)
+			if len(f) < nodeLineFields || f[0] != id {
+				continue
+			}
+			epoch, err := strconv.Atoi(f[6])
+			if err == nil && epoch > highest {
+				text, highest = peer, epoch
+			}
+		}
+	}
+	return withOwner(text, id), highest >= 0
+}
+
+// withOwner returns another node's nodes.conf as the node with the ID would have it.
+func withOwner(text, id string) string {
+	var b strings.Builder
+	for line := range strings.Lines(text) {
+		f := strings.Fields(line)
+		if len(f) >= nodeLineFields {
+			isOpenSlot := func(word string) bool { return strings.HasPrefix(word, "[") }
+			f = append(f[:nodeLineFields], slices.DeleteFunc(f[nodeLineFields:], isOpenSlot)...)
+			f[2] = strings.TrimPrefix(f[2], "myself,")
+			if f[0] == id {
+				f[2] = "myself," + strings.ReplaceAll(f[2], ",noaddr", "")
+			}
+		}
+		b.WriteString(strings.Join(f, " ") + "\n")
+	}
+	return b.String()
+}
+
+// HasSlots reports whether a nodes.conf gives slots to any node.
+func HasSlots(text string) bool {
+	for line := range strings.Lines(text) {
+		if len(strings.Fields(line)) > nodeLineFields {
+			return true
+		}
+	}
+	return false
 }
 
 // OwnClusterID returns the ID of the node that a nodes.conf belongs to, or "".

@@ -30,6 +30,7 @@ const heldTimeout = 10 * time.Minute
 // Node is a node that is about to start, or has started.
 type Node interface {
 	Spec() backend.NodeSpec
+	State() view.NodeState
 	ConfigFile() string
 	AdminConn() *adminconn.Conn // a new one
 }
@@ -134,6 +135,11 @@ func (h *Hold) Release(ctx context.Context) (missing []say.Text) {
 	var calls sync.WaitGroup
 	h.mu.Lock()
 	for n, timeouts := range h.held {
+		hasEnded := n.State() == view.StateKilled || n.State() == view.StateStopped
+		if hasEnded && !n.Spec().Sentinel { // its file has the configured timeout already
+			delete(h.held, n)
+			continue
+		}
 		if n.Spec().Sentinel {
 			h.ownEvents[n.Spec().ID] = len(timeouts)
 		}

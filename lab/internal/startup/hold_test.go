@@ -17,8 +17,10 @@ type node struct {
 	file       string
 	isSentinel bool
 	server     *testkit.Server
+	state      view.NodeState
 }
 
+func (n node) State() view.NodeState      { return n.state }
 func (n node) ConfigFile() string         { return n.file }
 func (n node) AdminConn() *adminconn.Conn { return adminconn.New(n.server.Dial, "") }
 
@@ -38,7 +40,7 @@ func TestHoldAndRelease(t *testing.T) {
 	} {
 		t.Run(c.config, func(t *testing.T) {
 			s := testkit.NewServer(t, testkit.Replies{})
-			n := node{filepath.Join(t.TempDir(), "conf"), strings.HasPrefix(c.config, monitor), s}
+			n := node{filepath.Join(t.TempDir(), "conf"), strings.HasPrefix(c.config, monitor), s, view.StateUp}
 			testkit.Must(t, os.WriteFile(n.file, []byte(c.config), 0o600))
 			var h startup.Hold
 			var during []byte
@@ -62,4 +64,14 @@ func TestHoldAndRelease(t *testing.T) {
 			testkit.Equal(t, "caused the second +set", h.Caused("a", set), false)
 		})
 	}
+}
+
+func TestReleaseDoesNotWaitForADeadNode(t *testing.T) {
+	n := node{file: filepath.Join(t.TempDir(), "conf"), state: view.StateKilled}
+	n.server = testkit.NewServer(t, testkit.Replies{})
+	testkit.Must(t, os.WriteFile(n.file, nil, 0o600))
+	var h startup.Hold
+	testkit.Must(t, h.Launch(n, func() error { return nil }))
+	testkit.Equal(t, "missing", len(h.Release(t.Context())), 0)
+	testkit.Equal(t, "IsHeld", h.IsHeld(), false)
 }

@@ -1,0 +1,149 @@
+package lab
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"os"
+	"slices"
+	"strconv"
+	"time"
+
+	"redislab/lab/internal/lists"
+	"redislab/lab/internal/startup"
+	"redislab/lab/say"
+	"redislab/lab/view"
+)
+
+// How long a start in a kept folder waits after its last progress.
+const (
+	servingStallTimeout = 15 * time.Second // then it goes on; sentinels ask their nodes only every ten seconds
+	outageStallTimeout  = 25 * time.Second // then it fails, which leaves time to close the lab within 30 seconds
+)
+
+// keptStart is the last part of a start in a kept folder.
+type keptStart struct {
+	progress  startup.Progress
+	outsiders []string   // nodes that have turned out not to be in the cluster
+	open      []say.Text // what the last wait has given up on
+}
+
+// completeKeptStart is completeStart for a lab that may never get ready. Its notices say what is missing.
+func completeKeptStart(ctx context.Context, l *Lab) error {
+	var k keptStart
+	if err := joinNewcomers(ctx, l, k.wait); err != nil {
+		return err
+	}
+	if err := completeStart(ctx, l, k.wait, k.release); err != nil {
+		return err
+	}
+	for _, id := range k.outsiders {
+		announceOutsider(l, id)
+	}
+	if len(k.open) > 0 {
+		l.publishEvent("", view.EventKeptData, notReadyNotice(l, k.open), nil)
+	}
+	return nil
+}
+
+// wait waits until the lab is ready, or serves and gets no further. It fails if the lab gets no further without that.
+func (k *keptStart) wait(ctx context.Context, l *Lab) error {
+	var failure error
+	err := waitForViews(ctx, l, func(v, goal View) (missing []say.Text) {
+		missing, failure = k.check(l, v, goal)
+		return missing
+	})
+	return cmp.Or(err, failure)
+}
+
+// release is detectFailures within the time that the start has left.
+func (k *keptStart) release(ctx context.Context, l *Lab) error {
+	const shortest = 5 * time.Second
+	left := max(outageStallTimeout-k.progress.StalledFor(time.Now()), shortest)
+	limited, cancel := context.WithTimeout(ctx, l.life.Overload.Extend(left))
+	defer cancel()
+	if err := detectFailures(limited, l); err != nil {
+		return say.Errorf("%w; read the nodes' logs in %s, and start again", "%w；请查看 %s 中各节点的日志，然后重新启动", err, l.dir)
+	}
+	return nil
+}
+
+// check returns what is still worth waiting for, or why the start has failed.
+func (k *keptStart) check(l *Lab, v, goal View) ([]say.Text, error) {
+	for _, id := range startup.Outsiders(v) {
+		if !l.MustNode(id).isSpare.Swap(true) {
+			k.outsiders = append(k.outsiders, id)
+		}
+	}
+	conditions := l.readyPredicates(v)
+	stalled := k.noteProgress(l, v, conditions)
+	k.open = append(view.Unmet(conditions), view.Lagging(v, goal)...)
+	if len(k.open) == 0 {
+		return nil, nil
+	}
+	v = l.withoutSpares(v)
+	orphans := startup.OrphanedSlots(v)
+	if len(orphans) > 0 && requiresFullCoverage(l) {
+		return nil, orphanedSlotsError(l, orphans)
+	}
+	outages := findOutages(l, v)
+	hasOnlyOpenSlots := len(k.open) == 1 && !view.SlotsClosed(v).OK // they never close by themselves
+	switch {
+	case len(outages) > 0 && stalled >= outageStallTimeout:
+		return nil, outageError(l, v, outages)
+	case len(outages) == 0 && (hasOnlyOpenSlots || stalled >= servingStallTimeout+longestSyncDelay(l)):
+		return nil, nil
+	}
+	return k.open, nil
+}
+
+// noteProgress returns the time since the last progress.
+func (k *keptStart) noteProgress(l *Lab, v View, conditions []Predicate) time.Duration {
+	now := time.Now()
+	k.progress.NoteConditions(now, conditions)
+	for _, n := range l.Nodes() {
+		last, seen := l.poller.Last(partNode{n}), v.Node(n.ID())
+		k.progress.NoteInfo(now, n.ID(), last.Info)
+		isSyncing := seen.Role == Replica && seen.LinkStatus != "up"
+		if isSyncing && seen.Silent && isTimeout(last.Err) { // Redis answers nobody while it loads a large key
+			k.progress.NoteWork(now)
+		}
+	}
+	return k.progress.StalledFor(now)
+}
+
+func isTimeout(err error) bool {
+	return errors.Is(err, os.ErrDeadlineExceeded) || errors.Is(err, context.DeadlineExceeded)
+}
+
+// findOutages returns what keeps a slot or a group from having a working master. If the topology accepts a cluster with
+// slots that nobody serves, it is enough that all its nodes serve clients, and that no slot has two masters.
+func findOutages(l *Lab, v View) []say.Text {
+	_, missing := v.Serving(l.Topology().Groups())
+	if len(missing) == 0 || requiresFullCoverage(l) || len(startup.Rivals(v)) > 0 {
+		return missing
+	}
+	isDown := func(n NodeView) bool { return !n.Answers() || n.Cluster == nil || !n.Cluster.OK }
+	if slices.ContainsFunc(v.Nodes, isDown) {
+		return missing
+	}
+	return nil
+}
+
+const fullCoverageSetting = "cluster-require-full-coverage"
+
+// requiresFullCoverage reports false only for a cluster whose nodes may all serve clients while some slots are missing.
+func requiresFullCoverage(l *Lab) bool {
+	return slices.ContainsFunc(l.Topology().Nodes, func(s NodeSpec) bool {
+		return !s.Cluster || s.Setting(fullCoverageSetting) != "no"
+	})
+}
+
+// longestSyncDelay returns how long the topology tells a master to wait before it begins a full sync.
+func longestSyncDelay(l *Lab) time.Duration {
+	seconds := lists.Map(l.Topology().Nodes, func(s NodeSpec) int {
+		n, _ := strconv.Atoi(s.Setting("repl-diskless-sync-delay")) // 0 without the setting
+		return n
+	})
+	return time.Duration(slices.Max(append(seconds, 0))) * time.Second
+}
