@@ -179,6 +179,9 @@ func Command(line string) string {
 	}
 	head := strings.TrimSuffix(strings.TrimSpace(line), args)
 	separators := head[len(strings.TrimRightFunc(head, unicode.IsSpace)):]
+	if strings.Trim(separators, " \t") == "" { // nothing to replace, and the pattern is slow on a huge line
+		return name + " " + args
+	}
 	return name + " " + quotedOrSpacePattern.ReplaceAllStringFunc(args, func(s string) string {
 		if strings.Contains(separators, s) {
 			return " "

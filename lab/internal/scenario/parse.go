@@ -51,21 +51,13 @@ func Parse(text string, language Language) (f File, err error) {
 	if err := textfile.CheckSize(int64(len(text)), textfile.MaxLogSize); err != nil {
 		return f, say.Errorf("scenario: %w", "场景：%w", err)
 	}
-	f, err = decodeAndParse(text, language)
-	if topology.IsTooLarge(err) { // it quotes nothing, and the search for passwords in a huge text takes seconds
-		return f, err
-	}
-	return f, secret.HideError(err, text)
-}
-
-func decodeAndParse(text string, language Language) (File, error) {
 	decoded, encodingErr := textfile.Decode([]byte(text))
 	if encodingErr == nil {
 		return parse(decoded, language)
 	}
 	// Comments and Redis values can hold any bytes, so a file in GBK or Latin-1 may still be a valid scenario.
 	withLF, _ := lineends.ToLF(text)
-	f, err := parse(withLF, language)
+	f, err = parse(withLF, language)
 	if err != nil && !topology.IsTooLarge(err) {
 		return f, say.Errorf("scenario, %w", "场景%w", encodingErr)
 	}
@@ -77,7 +69,7 @@ func parse(text string, language Language) (f File, err error) {
 	lines := strings.Split(text, "\n")
 	start, err := f.parseTopologyLines(lines)
 	if err != nil {
-		return f, err
+		return f, withoutPasswords(err, lines, start)
 	}
 	for i, line := range lines {
 		line = strings.TrimSpace(line)
@@ -85,7 +77,7 @@ func parse(text string, language Language) (f File, err error) {
 			continue
 		}
 		if err := f.parseLine(line); err != nil {
-			return f, say.Errorf("scenario, line %d: %w", "场景第 %d 行：%w", i+1, err)
+			return f, withoutPasswords(say.Errorf("scenario, line %d: %w", "场景第 %d 行：%w", i+1, err), lines, i)
 		}
 		if len(f.Numbers) < len(f.Lines) {
 			f.Numbers = append(f.Numbers, i+1)
@@ -94,7 +86,18 @@ func parse(text string, language Language) (f File, err error) {
 	return f, nil
 }
 
+// withoutPasswords hides passwords in an error that quotes no line after lines[last]. The search for them takes a
+// second for each megabyte, so it skips most of what follows that line in a huge file.
+func withoutPasswords(err error, lines []string, last int) error {
+	const lookAhead = 5000        // lines
+	if topology.IsTooLarge(err) { // it quotes nothing
+		return err
+	}
+	return secret.HideError(err, strings.Join(lines[:min(len(lines), last+lookAhead)], "\n"))
+}
+
 // parseTopologyLines takes the topology's line and the node lines from the start of a scenario, and returns the index of the next line.
+// With an error, that is how far it has read.
 func (f *File) parseTopologyLines(lines []string) (next int, err error) {
 	var own []string
 	var numbers []int
@@ -110,17 +113,19 @@ func (f *File) parseTopologyLines(lines []string) (next int, err error) {
 		case first == "topology" && own == nil:
 			rest = textfile.Command(rest)
 		case own == nil: // only the first word, since the file may be a redis.conf with a password
-			return 0, say.Errorf("scenario, line %d: expected \"topology NAME\", found %q", "场景第 %d 行：应为 \"topology NAME\"，实际是 %q", next+1, first)
+			return next, say.Errorf("scenario, line %d: expected \"topology NAME\", found %q",
+				"场景第 %d 行：应为 \"topology NAME\"，实际是 %q", next+1, first)
 		default:
 			return next, f.setTopology(own, numbers)
 		}
 		own, numbers = append(own, textfile.CutComment(strings.TrimSpace(rest))), append(numbers, next+1)
 		if err := size.Add(own[len(own)-1]); err != nil {
-			return 0, say.Errorf("scenario, line %d: %w", "场景第 %d 行：%w", next+1, err)
+			return next, say.Errorf("scenario, line %d: %w", "场景第 %d 行：%w", next+1, err)
 		}
 	}
 	if own == nil {
-		return 0, say.Errorf("scenario: it does not begin with \"topology NAME\"", "场景的第一行应为 \"topology NAME\"")
+		return next, say.Errorf("scenario: it does not begin with \"topology NAME\"",
+			"场景的第一行应为 \"topology NAME\"")
 	}
 	return next, f.setTopology(own, numbers)
 }

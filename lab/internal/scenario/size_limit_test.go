@@ -50,6 +50,11 @@ func TestOversizedTopologyIsNotParsed(t *testing.T) {
 	testkit.Match(t, "250 nodes", err, "<nil>")
 }
 
+func TestErrorHidesAPasswordOfALaterLine(t *testing.T) {
+	_, err := scenario.Parse("topology single\nopen-sesame dance\n1s @node-1 AUTH open-sesame\n", language{})
+	testkit.Match(t, "error", err, `scenario, line 2: "(hidden)" is not a time…`)
+}
+
 func TestMistakeInALongTopologyNeedsFewParses(t *testing.T) {
 	parses := 0
 	text := "topology single\n" + numbered("node node-1 hz=%d\n", 100) + "node node-1 dance\nnode node-1 hz=1\n"
