@@ -37,6 +37,7 @@ func TestClosedOutputEndsACommandAfterItsCleanUp(t *testing.T) {
 	}
 	for _, args := range [][]string{
 		{"list"}, {"up", "single", "--ports", "free"}, {"up", "single", "--fixture"}, {"run", "short.txt", "long.txt"},
+		{"run", "--backend", "sim", "short.txt"},
 	} {
 		var errOut bytes.Buffer
 		temp, cmd := t.TempDir(), programCmd(t, args...)
@@ -55,7 +56,8 @@ func TestClosedOutputEndsACommandAfterItsCleanUp(t *testing.T) {
 func TestClosedOutputDoesNotStopTheLastSave(t *testing.T) {
 	testset.All.Only(t)
 	up := "up single --dir " + t.TempDir()
-	cmd := shellInLab(t, up, "redislab ctl @master SET order paid; redislab ctl lose-reply master LPUSH") // for a warning
+	const causeWarning = "redislab ctl lose-reply master LPUSH"
+	cmd := shellInLab(t, up, "redislab ctl @master SET order paid; "+causeWarning)
 	cmd.Stderr = closedPipe(t)
 	if err := cmd.Run(); cmd.ProcessState.ExitCode() != exitClosedOutput {
 		t.Errorf("the first run: %v, want status %d", err, exitClosedOutput)

@@ -236,6 +236,10 @@ func (f *runFlags) run(cmd *cobra.Command, o headless.Options, report func(headl
 		return runSimulated(func(s simulator) bool {
 			o.WrapRun, o.Repeat = s.run, s.repeat
 			err := run()
+			exiter := forcedExiterFromContext(f.ctx)
+			if exiter.hasClosedOutput.Load() { // a test can only exit with 0 or 1
+				exiter.exit(exitClosedOutput)
+			}
 			if err != nil && !errors.Is(err, errLessonsFailed) {
 				_, _ = fmt.Fprintf(cmd.ErrOrStderr(), "redislab: %s\n", resp.EscapeControls(err.Error()))
 			}
