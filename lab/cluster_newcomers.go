@@ -43,7 +43,9 @@ func joinNewcomers(ctx context.Context, l *Lab, wait startStep) error {
 // meetKeptCluster introduces a newcomer to the members and the other newcomers, which is much faster than gossip.
 func meetKeptCluster(ctx context.Context, n *Node) error {
 	members := n.lab.withoutSpares(n.lab.lastView())
-	peers := lists.Filter(n.lab.clusterNodes(), func(o *Node) bool { return o.isNewcomer || members.Node(o.ID()).ID != "" })
+	peers := lists.Filter(n.lab.clusterNodes(), func(o *Node) bool {
+		return o.isNewcomer || members.Node(o.ID()).ID != ""
+	})
 	return n.retryWhileLoading(ctx, func() error { return n.meet(ctx, peers) })
 }
 

@@ -63,7 +63,8 @@ func (k *keptStart) release(ctx context.Context, l *Lab) error {
 	limited, cancel := context.WithTimeout(ctx, l.life.Overload.Extend(left))
 	defer cancel()
 	if err := detectFailures(limited, l); err != nil {
-		return say.Errorf("%w; read the nodes' logs in %s, and start again", "%w；请查看 %s 中各节点的日志，然后重新启动", err, l.dir)
+		return say.Errorf("%w; read the nodes' logs in %s, and start again",
+			"%w；请查看 %s 中各节点的日志，然后重新启动", err, l.dir)
 	}
 	return nil
 }
@@ -86,12 +87,12 @@ func (k *keptStart) check(l *Lab, v, goal View) ([]say.Text, error) {
 	if len(orphans) > 0 && requiresFullCoverage(l) {
 		return nil, orphanedSlotsError(l, orphans)
 	}
-	outages := findOutages(l, v)
+	isServing := servesClients(l, v)
 	hasOnlyOpenSlots := len(k.open) == 1 && !view.SlotsClosed(v).OK // they never close by themselves
 	switch {
-	case len(outages) > 0 && stalled >= outageStallTimeout:
-		return nil, outageError(l, v, outages)
-	case len(outages) == 0 && (hasOnlyOpenSlots || stalled >= servingStallTimeout+longestSyncDelay(l)):
+	case !isServing && stalled >= outageStallTimeout:
+		return nil, outageError(l, v, k.open)
+	case isServing && (hasOnlyOpenSlots || stalled >= servingStallTimeout+longestSyncDelay(l)):
 		return nil, nil
 	}
 	return k.open, nil
@@ -116,18 +117,19 @@ func isTimeout(err error) bool {
 	return errors.Is(err, os.ErrDeadlineExceeded) || errors.Is(err, context.DeadlineExceeded)
 }
 
-// findOutages returns what keeps a slot or a group from having a working master. If the topology accepts a cluster with
-// slots that nobody serves, it is enough that all its nodes serve clients, and that no slot has two masters.
-func findOutages(l *Lab, v View) []say.Text {
+// servesClients reports whether every slot and group has a working master. A cluster whose nodes all serve clients may
+// disagree about a slot, which costs only a redirect. It may also lack slots, if the topology accepts that.
+func servesClients(l *Lab, v View) bool {
 	_, missing := v.Serving(l.Topology().Groups())
-	if len(missing) == 0 || requiresFullCoverage(l) || len(startup.Rivals(v)) > 0 {
-		return missing
+	if len(missing) == 0 {
+		return true
 	}
 	isDown := func(n NodeView) bool { return !n.Answers() || n.Cluster == nil || !n.Cluster.OK }
-	if slices.ContainsFunc(v.Nodes, isDown) {
-		return missing
+	claimed, isContested := startup.ClaimedSlots(v)
+	if isContested || slices.ContainsFunc(v.Nodes, isDown) {
+		return false
 	}
-	return nil
+	return claimed == SlotCount || !requiresFullCoverage(l)
 }
 
 const fullCoverageSetting = "cluster-require-full-coverage"

@@ -101,7 +101,20 @@ func TestKeptClusterRefusesASecondMasterOfASlot(t *testing.T) {
 		dir, other := keptFolderAfter(t, "cluster:3,0", "wait 1s"), keptFolderAfter(t, "cluster:4,0", "wait 1s")
 		testkit.Must(t, os.Rename(filepath.Join(other, "node-4"), filepath.Join(dir, "node-4")))
 		_, _, err := timedReopening(t, "cluster:4,0 cluster-require-full-coverage=no", dir)
-		testkit.Match(t, "WaitReady", err, "…the cluster doesn't know node-4, so move the folder…")
+		testkit.Match(t, "WaitReady", err, "…the cluster doesn't know node-4, so move each such node's folder away…")
+	})
+}
+
+// A node ignores all claims to a slot that it imports, so it never learns of that slot's new master.
+func TestKeptClusterStartsWithAStaleBeliefAboutASlot(t *testing.T) {
+	inproc.Bubble(t, func(t *testing.T) {
+		dir := t.TempDir()
+		l := lab.Run(t, topologyOf(t, "cluster:3,0"), inproc.Sim(), lab.Dir(dir))
+		second := l.MustNode("node-2").ClusterID()
+		doAll(t, l, "@node-1 CLUSTER SETSLOT 16383 NODE "+second, "@node-1 CLUSTER SETSLOT 16383 IMPORTING "+second)
+		testkit.Must(t, l.Close())
+		l = lab.Run(t, topologyOf(t, "cluster:3,0"), inproc.Sim(), lab.Dir(dir))
+		testkit.Match(t, "notices", keptDataNotices(l), "…node-1 gives slot 16383 to node-2, others to node-3…")
 	})
 }
 

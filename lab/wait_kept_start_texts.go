@@ -19,8 +19,8 @@ func notReadyNotice(l *Lab, open []say.Text) say.Text {
 	if !view.SlotsClosed(l.lastView()).OK {
 		advice = say.Textf("the command `fix-slots` closes open slots", "命令 `fix-slots` 可以结束槽的迁移")
 	}
-	return say.Textf("the lab serves clients, but isn't fully ready: %s; %s", "实验环境可以提供服务，但尚未完全就绪：%s；%s",
-		joinFirst(open), advice)
+	return say.Textf("the lab serves clients, but isn't fully ready: %s; %s",
+		"实验环境可以提供服务，但尚未完全就绪：%s；%s", joinFirst(open), advice)
 }
 
 func announceOutsider(l *Lab, id string) {
@@ -57,19 +57,20 @@ func partialCoverageAdvice() say.Text {
 }
 
 // outageError says what to do about a start that has stalled without working masters.
-func outageError(l *Lab, v View, outages []say.Text) error {
+func outageError(l *Lab, v View, unmet []say.Text) error {
 	advice := say.Textf("read the nodes' logs there, and start with the topology and settings that you last used",
 		"请查看其中各节点的日志，并使用上次的拓扑和设置启动")
 	rivals := startup.Rivals(v)
 	switch {
 	case len(rivals) > 0:
-		advice = say.Textf("the cluster doesn't know %s, so move the folder of each such node elsewhere, and start again",
+		advice = say.Textf("the cluster doesn't know %s, so move each such node's folder away, and start again",
 			"集群不认识 %s，请把这些节点的文件夹移到别处，然后重新启动", strings.Join(rivals, ", "))
 	case v.IsCluster() && requiresFullCoverage(l):
 		advice = say.Textf("%s; %s", "%s；%s", advice, partialCoverageAdvice())
 	}
-	return say.Errorf("the lab in %s doesn't serve clients, and has made no progress for %s: %s; %s",
-		"%s 中的实验环境无法提供服务，且已有 %s 没有进展：%s；%s", l.dir, outageStallTimeout, joinFirst(outages), advice)
+	return say.Errorf("the lab in %s can't serve every key, and has made no progress for %s: %s; %s",
+		"%s 中的实验环境无法服务所有的键，且已有 %s 没有进展：%s；%s",
+		l.dir, outageStallTimeout, joinFirst(unmet), advice)
 }
 
 // foldersByClusterID returns the names of the nodes' folders in dir, also of those that the lab doesn't start.

@@ -111,7 +111,7 @@ func SlotsClosed(v View) Predicate {
 		}
 	}
 	list := slices.SortedFunc(maps.Values(open), func(a, b say.Text) int { return cmp.Compare(a.En, b.En) })
-	const maxListed = 20 // a node opens each foreign slot of which it has loaded a key
+	const maxListed = 8 // a node opens each foreign slot of which it has loaded a key
 	if len(list) > maxListed {
 		list = append(list[:maxListed], say.Text{En: "…"})
 	}

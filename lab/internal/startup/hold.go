@@ -2,6 +2,9 @@
 //
 // It starts each of them with a long failure timeout, and sets the configured one by command when the start is complete. That works with
 // every server, on every backend.
+//
+// For a start in a kept folder, which may never get ready, it also tells progress from a standstill, and finds
+// the nodes and slots that don't fit the kept cluster.
 package startup
 
 import (

@@ -1,6 +1,7 @@
 package startup
 
 import (
+	"cmp"
 	"slices"
 
 	"redislab/lab/internal/lists"
@@ -35,6 +36,24 @@ func OrphanedSlots(v view.View) []view.Owned {
 		return nil
 	}
 	return lists.Filter(v.SlotMap(), func(o view.Owned) bool { return o.Agree == o.Of && v.Node(o.Node).ID == "" })
+}
+
+// ClaimedSlots returns how many slots the nodes that answer consider their own, and whether two claim the same one.
+func ClaimedSlots(v view.View) (count int, isContested bool) {
+	var isClaimed [view.SlotCount]bool
+	for _, n := range view.ClusterNodes(v) {
+		for _, r := range cmp.Or(n.Cluster.Me(), &view.Member{}).Slots {
+			for slot := r.First; slot <= r.Last; slot++ {
+				if isClaimed[slot] {
+					isContested = true
+					continue
+				}
+				isClaimed[slot] = true
+				count++
+			}
+		}
+	}
+	return count, isContested
 }
 
 // Rivals returns the nodes that claim slots although the cluster's other nodes, which serve those slots, don't know
