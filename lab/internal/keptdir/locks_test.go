@@ -11,12 +11,13 @@ import (
 )
 
 func TestLockIsTakenOnAWritableFile(t *testing.T) {
-	likeNFS := Locks{lock: func(f *os.File) error {
+	locks := Locks{lock: func(f *os.File) error {
 		_, err := f.WriteString("x")
-		return err
+		testkit.Match(t, "writing to the lock file", err, "<nil>")
+		return nil
 	}}
-	defer likeNFS.Release()
-	testkit.Match(t, "Acquire", likeNFS.Acquire(filepath.Join(t.TempDir(), "node-1")), "<nil>")
+	defer locks.Release()
+	testkit.Must(t, locks.Acquire(filepath.Join(t.TempDir(), "node-1")))
 }
 
 func TestOnlyUnsupportedLocksCountAsSuccess(t *testing.T) {
