@@ -1,4 +1,4 @@
-// Package files renames and removes files portably.
+// Package files replaces, renames and removes files portably. [Replace] writes a file as a whole or not at all.
 //
 // Windows refuses to rename, replace or remove an open file. Code that wants to keep a file open during such an operation must check Strict first:
 //
@@ -92,16 +92,23 @@ func Hold(path string) (release func()) {
 	return func() {}
 }
 
-// SyncDir makes a directory's new, renamed and removed files survive a power failure. It does nothing on Windows, which refuses to sync a
-// directory that is open for reading.
+// SyncDir makes a directory's new, renamed and removed files survive a power failure. It does nothing where that is
+// impossible: on Windows, on file systems that can't sync a directory, and in a directory that the user can't read.
 func SyncDir(path string) error {
 	if runtime.GOOS == "windows" {
 		return nil
 	}
 	dir, err := os.Open(path)
+	if errors.Is(err, fs.ErrPermission) {
+		return nil
+	}
 	if err != nil {
 		return err
 	}
 	defer dir.Close()
-	return dir.Sync()
+	err = dir.Sync()
+	if errors.Is(err, errors.ErrUnsupported) || errors.Is(err, syscall.EINVAL) || errors.Is(err, syscall.EBADF) {
+		return nil
+	}
+	return err
 }
