@@ -36,8 +36,9 @@ func (l *Lab) Close() error {
 	l.mu.Unlock()
 
 	slips := l.slipsSinceReset()
+	unrecorded := recordMasters(l.ctx, l)
 	l.cancel()
-	errs := []error{slips}
+	errs := []error{slips, unrecorded}
 	for _, n := range nodes {
 		if l.KeepsDir() && !n.spec.Sentinel && n.instance() != nil && !n.isRunning() {
 			leaveNote(n, nil)

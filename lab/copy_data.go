@@ -35,7 +35,8 @@ func (l *Lab) CopyData(ctx context.Context, dir string) error {
 			leaveNoteInCopy(n, filepath.Join(dir, n.ID()), saved.isRunning())
 		}
 	}
-	return l.roster.Record.CopyTo(dir)
+	_ = recordMasters(ctx, l) // the copy gets the masters even if the lab's own folder is full
+	return errors.Join(l.roster.Record.CopyTo(dir), l.roster.Masters.CopyTo(dir))
 }
 
 // filesWithMemory returns the node's files, with a snapshot that is up to date if the node runs.

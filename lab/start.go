@@ -29,7 +29,7 @@ type Option func(*Lab)
 // Dir puts the nodes' folders below dir instead of into a temporary folder, and Close leaves them there. Before that, Close lets running
 // and paused nodes save their data as their save points say, while the faults are still in force.
 // Another lab that starts in dir finds the data again, and its masters are those that
-// sentinels or a cluster had chosen. If it asks for the same nodes, it has what new-node and remove-node made of them.
+// this lab had last. If it asks for the same nodes, it has what new-node and remove-node made of them.
 // It can't start while a running lab uses the folder of one of its nodes.
 //
 // If a start would erase writes that only a replica has, it first copies that node's files to the subfolder
@@ -136,9 +136,8 @@ func (l *Lab) start(ctx context.Context, t Topology) error {
 	if l.startMoment != nil {
 		return l.restoreParts(ctx, l.startMoment)
 	}
-	if !l.isTempDir {
-		configFile := func(s NodeSpec) string { return (&Node{lab: l, spec: s, dir: filepath.Join(l.dir, s.ID)}).ConfigFile() }
-		t = Topology(t.plan().WithLastMasters(configFile))
+	if t, err = withLastMasters(l, t); err != nil {
+		return err
 	}
 	order, err := t.plan().StartOrder()
 	if err != nil {
@@ -171,6 +170,7 @@ func (l *Lab) start(ctx context.Context, t Topology) error {
 	}
 	l.starting.awaitsReady.Store(l.starting.untilReady)
 	if err == nil {
+		followMasters(l)
 		l.orchestrator.Start(orchestrate.Rollout{})
 		err = l.endpoint.Start(ctx)
 	}

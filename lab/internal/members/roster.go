@@ -27,8 +27,9 @@ const (
 
 // Roster lists the nodes that a lab has or had. It is safe for concurrent use.
 type Roster[N Node] struct {
-	Record Record // of a kept folder
-	Bans   Bans
+	Record  Record      // of a kept folder
+	Masters LastMasters // of a kept folder
+	Bans    Bans
 
 	mu      sync.Mutex
 	plan    topology.Plan // other nodes have taken the places of those that remove-node has removed

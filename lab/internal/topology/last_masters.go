@@ -12,11 +12,19 @@ import (
 	"redislab/node/config/confline"
 )
 
-// WithLastMasters returns the topology with the masters that the sentinels had chosen when the previous lab with these files ended. If the lab began
-// with the original masters again, their older data would replace everything that was written since the failover.
-func (t Plan) WithLastMasters(configFile func(backend.NodeSpec) string) Plan {
+// SentinelChoice is what the sentinels' configuration files say about one watched master.
+type SentinelChoice struct {
+	// Master is the node with the address in Latest, by the data nodes' configuration files; "" if there is none. It is
+	// right only if the same lab has written all those files, since each start may choose other ports.
+	Master string
+	Latest string            // the claim with the highest epoch
+	Claims map[string]string // an address and an epoch, by the sentinel's ID
+}
+
+// SentinelChoices reads the nodes' configuration files, and returns the sentinels' choices by the master's name.
+func (t Plan) SentinelChoices(configFile func(backend.NodeSpec) string) map[string]SentinelChoice {
 	var servers []oldServer
-	chosen := map[string]sentinelMasterChoice{} // the latest choice by the name of a watched master
+	latest, claims := map[string]sentinelMasterChoice{}, map[string]map[string]string{}
 	for _, s := range t.Nodes {
 		text, err := os.ReadFile(configFile(s))
 		if err != nil {
@@ -26,17 +34,37 @@ func (t Plan) WithLastMasters(configFile func(backend.NodeSpec) string) Plan {
 			servers = append(servers, parseOldServer(s.ID, string(text)))
 		}
 		for name, c := range parseChoices(string(text)) {
-			if c.epoch >= chosen[name].epoch { // some sentinels may not have heard of the last failover
-				chosen[name] = c
+			if c.epoch >= latest[name].epoch { // some sentinels may not have heard of the last failover
+				latest[name] = c
 			}
+			if claims[name] == nil {
+				claims[name] = map[string]string{}
+			}
+			claims[name][s.ID] = c.String()
 		}
 	}
-	for _, s := range t.Nodes {
-		for _, w := range s.Watches {
-			if master := chosen[w.Name].find(servers); master != "" && master != w.Master {
-				t.replaceMaster(w.Master, master)
-			}
+	choices := map[string]SentinelChoice{}
+	for name, c := range latest {
+		choice := SentinelChoice{Master: c.find(servers), Latest: c.String(), Claims: claims[name]}
+		if t.isWatchedReplica(choice.Master) { // the topology has named it, and no failover has chosen it
+			choice.Master = ""
 		}
+		choices[name] = choice
+	}
+	return choices
+}
+
+func (t Plan) isWatchedReplica(id string) bool {
+	namesIt := func(w backend.Watch) bool { return w.Master == id }
+	watchesIt := func(s backend.NodeSpec) bool { return slices.ContainsFunc(s.Watches, namesIt) }
+	return t.node(id).Follows != "" && slices.ContainsFunc(t.Nodes, watchesIt)
+}
+
+// WithMasterReplaced returns the topology with another data node in the place of a master.
+func (t Plan) WithMasterReplaced(old, master string) Plan {
+	t = t.Clone()
+	if master != old {
+		t.replaceMaster(old, master)
 	}
 	return t
 }
@@ -45,6 +73,10 @@ func (t Plan) WithLastMasters(configFile func(backend.NodeSpec) string) Plan {
 type sentinelMasterChoice struct {
 	host, port string
 	epoch      int
+}
+
+func (c sentinelMasterChoice) String() string {
+	return c.host + " " + c.port + " " + strconv.Itoa(c.epoch)
 }
 
 // parseChoices returns the masters in a sentinel's configuration file, by name.

@@ -100,7 +100,9 @@ func TestLastMasterHasTheHighestEpoch(t *testing.T) {
 	} {
 		testkit.Must(t, os.WriteFile(id, []byte(text), 0o600))
 	}
-	p := Sentinel(3, 2).WithLastMasters(func(s backend.NodeSpec) string { return s.ID })
+	p := Sentinel(3, 2)
+	choice := p.SentinelChoices(func(s backend.NodeSpec) string { return s.ID })[MyMaster]
+	p = p.WithMasterReplaced("node-1", choice.Master)
 	testkit.Equal(t, "nodes", describeNodes(p.Nodes[:4]), "node-1<node-2 node-2 node-3<node-2 sentinel-1")
 	testkit.Equal(t, "watched", p.Nodes[5].Watches[0].Master, "node-2")
 }
