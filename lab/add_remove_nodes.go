@@ -44,7 +44,8 @@ func (l *Lab) addNode(ctx context.Context, s NodeSpec) (*Node, error) {
 
 // RemoveNode stops a node and takes it out of the lab. If it is a master of the cluster, it first gives its slots to the other masters,
 // and its replicas follow them. The other nodes forget it. A node that does not answer but still has slots is not removed, since the
-// slots would be lost. Nor is a master whose slot is half moved.
+// slots would be lost. Nor is a master whose slot is half moved. In a lab with [Dir], the other masters
+// save their new keys first, and RemoveNode fails if one of them can't.
 //
 // [Lab.Reset] brings the node back only if it began with slots, or as the master of a remaining node.
 func (l *Lab) RemoveNode(ctx context.Context, id string) error {
@@ -104,19 +105,31 @@ func (n *Node) drain(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	for _, s := range shares {
-		if len(s.Slots) == 0 { // fewer slots than takers, or none
-			continue
-		}
-		if _, err := l.MoveSlots(ctx, Move{To: s.Taker, Slots: s.Slots}); err != nil {
-			return err
-		}
+	if l.KeepsDir() && isLiveClusterMaster(v, n) {
+		err = n.giveAndSaveShares(ctx, v, shares)
+	} else {
+		err = n.giveShares(ctx, shares)
+	}
+	if err != nil {
+		return err
 	}
 	for _, s := range shares {
 		for _, replica := range s.Replicas {
 			if err := l.MustNode(replica).Replicate(ctx, l.MustNode(s.Taker)); err != nil {
 				return err
 			}
+		}
+	}
+	return nil
+}
+
+func (n *Node) giveShares(ctx context.Context, shares []members.Share) error {
+	for _, s := range shares {
+		if len(s.Slots) == 0 { // fewer slots than takers, or none
+			continue
+		}
+		if _, err := n.lab.MoveSlots(ctx, Move{To: s.Taker, Slots: s.Slots}); err != nil {
+			return err
 		}
 	}
 	return nil

@@ -36,12 +36,12 @@ func parseRemoveNode(args []string) (commandFunc, error) {
 
 // retire removes a node without losing data, and returns the notes for the answer.
 func (n *Node) retire(ctx context.Context) ([]say.Text, error) {
-	before, err := n.takeOut(ctx)
+	before, notes, err := n.takeOut(ctx)
 	if err != nil {
 		return nil, err
 	}
 	if !n.spec.Cluster {
-		notes := before.QuorumWarnings(n.ID())
+		notes = append(notes, before.QuorumWarnings(n.ID())...)
 		for _, g := range before.WatchedGroups(n.ID()) {
 			notes = append(notes, n.forgetAtSentinels(ctx, g)...)
 		}
@@ -78,34 +78,42 @@ func (n *Node) handOver(ctx context.Context, v View) error {
 	return l.Clock().Sleep(ctx, clientCatchUpTime)
 }
 
-// takeOut ends a node, takes it out of the lab, and returns the scene before that. It holds a lock, so that two
-// removals don't rely on each other's copy, or give each other their slots.
-func (n *Node) takeOut(ctx context.Context) (before members.Scene, err error) {
+// takeOut ends a node, takes it out of the lab, and returns the scene before that, and notes about its files. It holds
+// a lock, so that two removals don't rely on each other's copy, or give each other their slots.
+func (n *Node) takeOut(ctx context.Context) (before members.Scene, notes []say.Text, err error) {
 	l := n.lab
 	l.beforeResets.resetting.Lock()
 	defer l.beforeResets.resetting.Unlock()
 	if l.Node(n.ID()) != n {
-		return before, l.errNoNode(n.ID())
+		return before, nil, l.errNoNode(n.ID())
 	}
 	before = l.sceneToJudge(ctx)
 	scene := before
 	if n.spec.Cluster {
 		if err := n.handOver(ctx, before.View); err != nil {
-			return before, err
+			return before, nil, err
 		}
 		scene = l.sceneToJudge(ctx)
 	}
 	if err := errors.Join(ctx.Err(), n.checkRemovable(ctx, scene)); err != nil {
-		return before, err
+		return before, nil, err
+	}
+	if !isLiveClusterMaster(before.View, n) { // otherwise handOver has done it
+		if err := n.haveMastersSave(ctx, scene.View); err != nil {
+			return before, nil, err
+		}
+	}
+	if notes, err = n.keepOwnWrites(ctx, scene.View); err != nil {
+		return before, nil, err
 	}
 	master := scene.GroupMaster(n.ID())
 	if err := l.roster.Record.Remove(n.ID(), master); err != nil {
-		return before, err
+		return before, nil, err
 	}
 	if n.spec.Sentinel {
 		master = "" // nobody takes its place
 	}
-	return before, n.endForGood(ctx, master)
+	return before, notes, n.endForGood(ctx, master)
 }
 
 // checkRemovable returns an error if the deployment needs the node as it is now.

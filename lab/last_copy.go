@@ -90,10 +90,14 @@ func acceptsOwnWrites(n *Node, info map[string]string) bool {
 	return !n.spec.Cluster && info["slave_read_only"] == "0"
 }
 
-// wasWritable reports whether the node's file, or a line that was typed at it, has let it take writes as a replica.
+// wasWritable reports whether the node is known to have accepted writes as a replica: by its file, by a line that was
+// typed at it, or by its setting when it was stopped. false proves nothing, since any client can change that setting.
 func wasWritable(n *Node) bool {
 	if n.spec.Cluster {
 		return false
+	}
+	if n.writeAccess.WasSeenWritable() {
+		return true
 	}
 	texts := []string{n.readConfig()}
 	for _, typed := range n.lab.Scenario().Lines {

@@ -16,6 +16,7 @@ import (
 	"redislab/lab/internal/expect"
 	"redislab/lab/internal/lifecycle"
 	"redislab/lab/internal/logfile"
+	"redislab/lab/internal/members"
 	"redislab/lab/internal/nodeconf"
 	"redislab/node/version"
 )
@@ -29,6 +30,8 @@ type Node struct {
 
 	process *lifecycle.Process
 	damage  damage
+
+	writeAccess members.WriteAccess
 
 	mu     sync.Mutex
 	client *redis.Client

@@ -100,6 +100,7 @@ func (n *Node) beginLaunch(options []string) (spec LaunchSpec, generation int) {
 	if image != nil {
 		settings = nodeconf.ParseSettings(image.Config, nil)
 	}
+	n.writeAccess.Launched(fresh && image == nil && !hasDataFiles(n, settings))
 	n.logLevel.Note(conf.LogLevel(settings))
 	n.logFiles.Add(cmp.Or(logfile.Resolve(n.lab.dir, n.dir, settings["dir"], settings["logfile"]), n.defaultLogFile()))
 	age, tried := n.initialAge, n.failoverTimes
@@ -180,9 +181,11 @@ func (n *Node) stopLocked(ctx context.Context) error {
 			return err
 		}
 	}
+	access := askWriteAccess(ctx, n)
 	if err := n.terminate("stop", StateStopped, func(i Instance) error { return i.Stop(ctx) }); err != nil {
 		return err
 	}
+	n.writeAccess.Ended(access)
 	n.publishExitEvent(n.lab.Clock().Now(), EventStopped)
 	return nil
 }

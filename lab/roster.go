@@ -31,7 +31,7 @@ func withKeptMembers(l *Lab, t Topology, isFree func(port int) bool) (Topology, 
 	asked := t.plan().WithAvailablePorts(isFree) // so that a removal changes no other node's port
 	asked.PortBases = nil
 	plan, notices := l.roster.Record.Open(l.dir, asked)
-	for _, notice := range notices {
+	for _, notice := range append(notices, members.KeepInterruptedCopies(l.dir)...) {
 		l.publishEvent(notice.Node, view.EventKeptData, notice.Text, nil)
 	}
 	for i, s := range plan.Nodes {

@@ -1,0 +1,118 @@
+package lab
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"redislab/lab/internal/adminconn"
+	"redislab/lab/internal/goredis"
+	"redislab/lab/internal/holdings"
+	"redislab/lab/say"
+	"redislab/lab/view"
+)
+
+var errUnreadable = say.Errorf("the node doesn't show all of its data", "无法读取该节点的全部数据")
+
+// libraries returns the code of a running node's function libraries, by name.
+func (n *Node) libraries(ctx context.Context) (map[string]string, error) {
+	conn := n.readerConn()
+	defer conn.Close()
+	replies, err := askAll(ctx, conn, []string{"FUNCTION", "LIST", "WITHCODE"})
+	if goredis.ErrorKind(errors.Unwrap(err)) == "ERR" { // a server without functions
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	codes := map[string]string{}
+	for _, library := range replies[0].Items {
+		fields := library.Fields()
+		codes[fields["library_name"]] = fields["library_code"]
+	}
+	return codes, nil
+}
+
+// inventory returns a running node's libraries, and those of the keys that it shows.
+func (n *Node) inventory(ctx context.Context, keys []holdings.Key) (holdings.Inventory, error) {
+	codes, err := n.libraries(ctx)
+	if err != nil {
+		return holdings.Inventory{}, err
+	}
+	inv := holdings.Inventory{Libraries: slices.Collect(maps.Values(codes))}
+	if len(keys) > 0 {
+		inv.Keys, err = liveContents(ctx, n)(keys)
+	}
+	return inv, err
+}
+
+// completeInventory is inventory, but fails if a key exists that the node doesn't show.
+func (n *Node) completeInventory(ctx context.Context, keys []holdings.Key) (holdings.Inventory, error) {
+	inv, err := n.inventory(ctx, keys)
+	if err != nil {
+		return inv, err
+	}
+	conn := n.readerConn()
+	defer conn.Close()
+	for _, key := range keys {
+		if _, ok := inv.Keys[key]; ok {
+			continue
+		}
+		replies, err := askAll(ctx, conn, []string{"SELECT", strconv.Itoa(key.DB)}, []string{"EXISTS", key.Name})
+		if err != nil || replies[1].Int > 0 {
+			return inv, errUnreadable
+		}
+	}
+	return inv, nil
+}
+
+// scanKeys returns the keys in all databases of a running node.
+func (n *Node) scanKeys(ctx context.Context) (keys []holdings.Key, err error) {
+	conn := n.readerConn()
+	defer conn.Close()
+	replies, err := askAll(ctx, conn, []string{"INFO", "keyspace"})
+	if err != nil {
+		return nil, err
+	}
+	for field := range view.ParseInfo(replies[0].Text) {
+		db, err := strconv.Atoi(strings.TrimPrefix(field, "db"))
+		if err != nil {
+			continue
+		}
+		if keys, err = appendKeysOfDB(ctx, conn, keys, db); err != nil {
+			return nil, err
+		}
+	}
+	return keys, nil
+}
+
+func appendKeysOfDB(ctx context.Context, conn *adminconn.Conn, keys []holdings.Key, db int) ([]holdings.Key, error) {
+	selectDB := []string{"SELECT", strconv.Itoa(db)}
+	for cursor := "0"; ; {
+		replies, err := askAll(ctx, conn, selectDB, []string{"SCAN", cursor, "COUNT", "1000"})
+		if err != nil || len(replies[1].Items) != 2 {
+			return nil, errUnreadable
+		}
+		for _, name := range replies[1].Items[1].Strings() {
+			keys = append(keys, holdings.Key{DB: db, Name: name})
+		}
+		cursor = replies[1].Items[0].Text
+		if cursor == "0" {
+			return keys, nil
+		}
+	}
+}
+
+// askAll sends commands, and fails unless the node accepts all of them in time.
+func askAll(ctx context.Context, conn *adminconn.Conn, commands ...[]string) ([]Reply, error) {
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
+	defer cancel()
+	replies, err := conn.Do(ctx, commands...)
+	if err != nil {
+		return nil, err
+	}
+	return replies, adminconn.FirstRefusal(replies)
+}

@@ -1,0 +1,99 @@
+package lab
+
+import (
+	"cmp"
+	"context"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"redislab/lab/internal/adminconn"
+	"redislab/lab/internal/members"
+	"redislab/lab/internal/nodeconf"
+	"redislab/lab/say"
+	"redislab/lab/view"
+)
+
+// dataSource returns where a node with these settings has its data files.
+func dataSource(n *Node, settings nodeconf.Settings) members.Source {
+	folder := dataFolder(n, settings)
+	return members.Source{ID: n.ID(), Folder: folder.Path, Layout: folder.Layout}
+}
+
+func hasDataFiles(n *Node, settings nodeconf.Settings) bool {
+	return dataSource(n, settings).HasFiles()
+}
+
+// saveForNextStart makes a running node write its data to the files that the next lab in this folder loads. That lab
+// writes the configuration file again, so the node's present settings don't count.
+func (n *Node) saveForNextStart(ctx context.Context) (err error) {
+	config := n.lab.conf().Config(n.conf(), nodeconf.Start{})
+	next := dataSource(n, nodeconf.ParseSettings(config, nil))
+	if next.Layout.UsesAOF {
+		manifest := filepath.Join(next.Folder, next.Layout.Manifest())
+		err = n.checkReplaces(manifest, func() error { return n.rewriteAOF(ctx) })
+	} else {
+		err = n.saveAsSnapshot(ctx, next)
+	}
+	if err != nil {
+		return say.Errorf("%s can't save its data: %w; see %s", "%s 无法保存数据：%w；请查看 %s", n.ID(), err, n.LogFile())
+	}
+	return nil
+}
+
+// saveAsSnapshot fails unless a running node has written the snapshot that target names.
+func (n *Node) saveAsSnapshot(ctx context.Context, target members.Source) error {
+	path := filepath.Join(target.Folder, target.Layout.Snapshot)
+	return n.checkReplaces(path, func() error { return n.saveSnapshot(ctx, forExport) })
+}
+
+// checkReplaces calls save, and fails unless that has replaced a file. The node may have been told to use another one.
+func (n *Node) checkReplaces(path string, save func() error) error {
+	n.lab.syncNodeFiles()
+	before, _ := os.Stat(path) // nil if there is no such file yet
+	if err := save(); err != nil {
+		return err
+	}
+	n.lab.syncNodeFiles()
+	after, err := os.Stat(path)
+	if err != nil || isUnchanged(before, after) {
+		return say.Errorf("it hasn't written %s", "它没有写入 %s", path)
+	}
+	return nil
+}
+
+func isUnchanged(before, after fs.FileInfo) bool {
+	return before != nil && os.SameFile(before, after) && before.ModTime().Equal(after.ModTime())
+}
+
+// rewriteAOF returns when a rewrite that has begun after the call is on disk. That works with appendonly no, too.
+func (n *Node) rewriteAOF(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, saveTimeout)
+	defer cancel()
+	conn := n.adminConn()
+	defer conn.Close()
+	if _, err := n.awaitRewrite(ctx, conn); err != nil {
+		return err
+	}
+	if _, err := askAll(ctx, conn, []string{"BGREWRITEAOF"}); err != nil {
+		return say.Errorf("BGREWRITEAOF failed: %w", "BGREWRITEAOF 失败：%w", err)
+	}
+	info, err := n.awaitRewrite(ctx, conn)
+	if err == nil && info["aof_last_bgrewrite_status"] != "ok" {
+		err = say.Errorf("it can't write its append-only file", "它无法写入 AOF")
+	}
+	return err
+}
+
+// awaitRewrite waits until no rewrite runs or is due, and returns the fields of INFO persistence.
+func (n *Node) awaitRewrite(ctx context.Context, conn *adminconn.Conn) (info map[string]string, err error) {
+	waitErr := n.lab.life.WaitUntilMet(ctx, say.Textf("the node is busy", "节点正忙"), func() []say.Text {
+		info, err = conn.Info(ctx, "persistence")
+		rewrites := view.Number(info, "aof_rewrite_in_progress", 0) + view.Number(info, "aof_rewrite_scheduled", 0)
+		if err != nil || rewrites == 0 {
+			return nil
+		}
+		return []say.Text{say.Textf("it is rewriting its append-only file", "它正在重写 AOF")}
+	})
+	return info, cmp.Or(waitErr, err)
+}
