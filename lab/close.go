@@ -39,10 +39,8 @@ func (l *Lab) Close() error {
 	unrecorded := recordMasters(l.ctx, l)
 	l.cancel()
 	errs := []error{slips, unrecorded}
-	for _, n := range nodes {
-		if l.KeepsDir() && !n.spec.Sentinel && n.instance() != nil && !n.isRunning() {
-			leaveNote(n, farewell{})
-		}
+	if l.KeepsDir() {
+		beginLastSaves(nodes)
 	}
 	isPaused := func(n *Node) bool { return n.State() == StatePaused }
 	if l.KeepsDir() && (len(l.Faults()) > 0 || slices.ContainsFunc(nodes, isPaused)) {

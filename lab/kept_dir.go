@@ -80,7 +80,7 @@ func reviewKeptData(ctx context.Context, l *Lab) error {
 	if err != nil {
 		return err
 	}
-	served := keptdir.Served{Now: l.Clock().Now}
+	served := keptdir.Served{Now: l.keyTime.now}
 	for _, n := range l.Nodes() {
 		conn := n.readerConn()
 		defer conn.Close()
@@ -140,6 +140,9 @@ func mastersAtStart(l *Lab) keptdir.Follows {
 	follows.AddCluster(nodesConfs)
 	return follows
 }
+
+// presentFolder is dataFolder by the node's configuration file.
+func presentFolder(n *Node) keptdir.Folder { return dataFolder(n, n.startSettings(nil)) }
 
 // dataFolder returns where a node with these settings keeps its data.
 func dataFolder(n *Node, settings nodeconf.Settings) keptdir.Folder {

@@ -46,7 +46,7 @@ func beginFarewell(n *Node) farewell {
 // statSnapshot returns nil if the node has none.
 func statSnapshot(n *Node) os.FileInfo {
 	n.lab.syncNodeFiles()
-	folder := dataFolder(n, n.startSettings(nil))
+	folder := presentFolder(n)
 	info, _ := os.Stat(filepath.Join(folder.Path, folder.Snapshot))
 	return info
 }
@@ -56,7 +56,7 @@ func (f farewell) snapshotAge(now os.FileInfo) keptdir.SnapshotAge {
 	if now == nil {
 		return keptdir.SnapshotUnrelated
 	}
-	isNew := !os.SameFile(now, f.oldSnapshot) || !now.ModTime().Equal(f.oldSnapshot.ModTime())
+	isNew := !isUnchanged(f.oldSnapshot, now)
 	switch {
 	case isNew && f.words["rdb_bgsave_in_progress"] == "0":
 		return keptdir.SnapshotCurrent
@@ -68,7 +68,7 @@ func (f farewell) snapshotAge(now os.FileInfo) keptdir.SnapshotAge {
 
 // leaveNote tells the next start how far a node that has ended had got. Without last words, its files must say that.
 func leaveNote(n *Node, f farewell) {
-	snapshot, folder := statSnapshot(n), dataFolder(n, n.startSettings(nil))
+	snapshot, folder := statSnapshot(n), presentFolder(n)
 	var seen NodeView
 	seen.ReadInfo(f.words, nil)
 	ending := keptdir.Ending{Memory: holdings.InMemory(seen)}
@@ -81,15 +81,29 @@ func leaveNote(n *Node, f farewell) {
 		ending.Memory = folder.Loads()
 	}
 	ending.Memory.IsWritable = seen.Role != Master && (acceptsOwnWrites(n, f.words) || wasWritable(n))
+	ending.MayHaveOwnWrites = seen.Role != Master && n.writeAccess.MayHaveChanged()
 	if n.process.Restarts() == 0 { // after a restart, its memory may lack what it had served
 		ending.Served = n.lab.starting.keptData.Served(n.ID())
 	}
 	folder.WriteNote(ending)
 }
 
+// beginLastSaves notes what the lab's own commands at the end would hide, and what the nodes that have ended had.
+func beginLastSaves(nodes []*Node) {
+	for _, n := range nodes {
+		switch {
+		case n.spec.Sentinel || n.instance() == nil:
+		case !n.isRunning():
+			leaveNote(n, farewell{})
+		case n.State() == StateUp && !n.spec.Cluster:
+			n.writeAccess.Ended(askWriteAccess(context.Background(), n))
+		}
+	}
+}
+
 // leaveNoteInCopy is leaveNote for the copy of a node's files that CopyData has put into path.
 func leaveNoteInCopy(n *Node, path string, hasFreshSnapshot bool) {
-	original := dataFolder(n, n.startSettings(nil))
+	original := presentFolder(n)
 	copied := keptdir.Folder{Path: path, Layout: original.Layout}
 	var ending keptdir.Ending
 	if hasFreshSnapshot {

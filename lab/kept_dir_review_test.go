@@ -187,6 +187,20 @@ func TestNextStartNamesTheCopyOfAFailedOne(t *testing.T) {
 	}
 }
 
+func TestHistoryDoesNotExcuseAReplicaThatWasWritable(t *testing.T) {
+	inproc.Bubble(t, func(t *testing.T) {
+		dir, ctx := t.TempDir(), t.Context()
+		l := lab.Run(t, lab.OneToOne(), inproc.Sim(), lab.Dir(dir))
+		replica := l.MustNode("node-2").Client()
+		testkit.Must(t, replica.ConfigSet(ctx, "replica-read-only", "no").Err())
+		testkit.Must(t, replica.Set(ctx, "own", "v", 0).Err())
+		testkit.Must(t, replica.ConfigSet(ctx, "replica-read-only", "yes").Err())
+		doAll(t, l, "stop node-2", "@node-1 SET later v")
+		testkit.Must(t, l.Close())
+		keptRun{topology: "one-to-one", notice: `node-2 had data …(missing: "own")…`}.play(t, dir)
+	})
+}
+
 func TestMomentDoesNotSilentlyReplaceKeptData(t *testing.T) {
 	inproc.Bubble(t, func(t *testing.T) {
 		dir := keptRun{topology: "single", script: "@node-1 SET k v"}.play(t, t.TempDir())

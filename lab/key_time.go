@@ -42,6 +42,12 @@ func (c *keyClock) set(t time.Time) {
 	c.offset = offset
 }
 
+func (c *keyClock) now() time.Time {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.backend.Clock().Now().Add(c.offset)
+}
+
 func (c *keyClock) save(purpose momentPurpose) savedKeyTime {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -103,7 +103,7 @@ func (n *Node) beginLaunch(options []string) (spec LaunchSpec, generation int) {
 	if image != nil {
 		settings = nodeconf.ParseSettings(image.Config, nil)
 	}
-	n.writeAccess.Launched(fresh && image == nil && !hasDataFiles(n, settings))
+	n.writeAccess.Launched(fresh && image == nil && !dataFolder(n, settings).HasFiles())
 	n.logLevel.Note(conf.LogLevel(settings))
 	n.logFiles.Add(cmp.Or(logfile.Resolve(n.lab.dir, n.dir, settings["dir"], settings["logfile"]), n.defaultLogFile()))
 	age, tried := n.initialAge, n.failoverTimes
@@ -188,7 +188,9 @@ func (n *Node) stopLocked(ctx context.Context) error {
 	if err := n.terminate("stop", StateStopped, func(i Instance) error { return i.Stop(ctx) }); err != nil {
 		return err
 	}
-	n.writeAccess.Ended(access)
+	if !n.spec.Cluster { // a cluster redirects writes whatever the setting says
+		n.writeAccess.Ended(access)
+	}
 	n.publishExitEvent(n.lab.Clock().Now(), EventStopped)
 	return nil
 }

@@ -8,29 +8,19 @@ import (
 	"path/filepath"
 
 	"redislab/lab/internal/adminconn"
-	"redislab/lab/internal/members"
+	"redislab/lab/internal/keptdir"
 	"redislab/lab/internal/nodeconf"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
 
-// dataSource returns where a node with these settings has its data files.
-func dataSource(n *Node, settings nodeconf.Settings) members.Source {
-	folder := dataFolder(n, settings)
-	return members.Source{ID: n.ID(), Folder: folder.Path, Layout: folder.Layout}
-}
-
-func hasDataFiles(n *Node, settings nodeconf.Settings) bool {
-	return dataSource(n, settings).HasFiles()
-}
-
 // saveForNextStart makes a running node write its data to the files that the next lab in this folder loads. That lab
 // writes the configuration file again, so the node's present settings don't count.
 func (n *Node) saveForNextStart(ctx context.Context) (err error) {
 	config := n.lab.conf().Config(n.conf(), nodeconf.Start{})
-	next := dataSource(n, nodeconf.ParseSettings(config, nil))
-	if next.Layout.UsesAOF {
-		manifest := filepath.Join(next.Folder, next.Layout.Manifest())
+	next := dataFolder(n, nodeconf.ParseSettings(config, nil))
+	if next.UsesAOF {
+		manifest := filepath.Join(next.Path, next.Manifest())
 		err = n.checkReplaces(manifest, func() error { return n.rewriteAOF(ctx) })
 	} else {
 		err = n.saveAsSnapshot(ctx, next)
@@ -42,8 +32,8 @@ func (n *Node) saveForNextStart(ctx context.Context) (err error) {
 }
 
 // saveAsSnapshot fails unless a running node has written the snapshot that target names.
-func (n *Node) saveAsSnapshot(ctx context.Context, target members.Source) error {
-	path := filepath.Join(target.Folder, target.Layout.Snapshot)
+func (n *Node) saveAsSnapshot(ctx context.Context, target keptdir.Folder) error {
+	path := filepath.Join(target.Path, target.Snapshot)
 	return n.checkReplaces(path, func() error { return n.saveSnapshot(ctx, forExport) })
 }
 

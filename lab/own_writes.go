@@ -1,12 +1,14 @@
 package lab
 
 import (
+	"cmp"
 	"context"
 	"os"
 	"slices"
 	"time"
 
 	"redislab/lab/internal/holdings"
+	"redislab/lab/internal/keptdir"
 	"redislab/lab/internal/members"
 	"redislab/lab/say"
 	"redislab/lab/view"
@@ -40,17 +42,17 @@ func (n *Node) keepOwnWrites(ctx context.Context, v View) ([]say.Text, error) {
 	for _, m := range n.lab.healthyMasters(v, n) { // there is one at most
 		c.master = n.lab.Node(m.ID)
 	}
-	sources, err := c.differingSnapshots(ctx)
-	if err != nil || len(sources) == 0 {
-		return nil, err
+	differs, err := c.saveIfDifferent(ctx)
+	if err != nil || !differs {
+		return nil, cmp.Or(err, ctx.Err())
 	}
-	aside, err := members.SetAside(n.lab.dir, n.ID(), sources)
+	aside, err := keptdir.BeforeRemoval(n.lab.dir, map[string]keptdir.Folder{n.ID(): presentFolder(n)})
 	if err != nil {
 		return nil, err
 	}
 	return []say.Text{say.Textf("its data differs from the master's, and clients may have written to it: "+
 		"its snapshot is kept in %s",
-		"它的数据与主节点不同，客户端可能直接向它写入过：它的快照已保留在 %s", aside.Keep())}, nil
+		"它的数据与主节点不同，客户端可能直接向它写入过：它的快照已保留在 %s", aside.Path())}, aside.Keep()
 }
 
 // replicaComparison compares the contents of a replica with those of its master.
@@ -59,45 +61,38 @@ type replicaComparison struct {
 	isLinked        bool
 }
 
-// differingSnapshots returns the replica's snapshots with data that the master isn't shown to have. A running replica
-// saves one if its memory has such data. Append-only files have no position, so no history has excused them.
-func (c replicaComparison) differingSnapshots(ctx context.Context) (sources []members.Source, err error) {
-	n := c.replica
-	own := dataSource(n, n.startSettings(nil))
-	var differing []string
-	if n.State() == StateUp {
-		own.Layout.Snapshot = runningWith(ctx, n, nil).Snapshot
-		if !c.isMemoryOnMaster(ctx) {
-			if err := n.saveAsSnapshot(ctx, own); err != nil {
-				return nil, say.Errorf("it may have taken writes of its own, and can't save them: %w",
-					"它可能自己接受过写入，却无法保存这些写入：%w", err)
-			}
-			differing = append(differing, own.Layout.Snapshot)
+// saveIfDifferent reports whether the replica has a snapshot with data that the master isn't shown to have. A running
+// replica saves one if its memory has such data. Append-only files have no position, so no history has excused them.
+func (c replicaComparison) saveIfDifferent(ctx context.Context) (bool, error) {
+	n, own := c.replica, presentFolder(c.replica)
+	isUp := n.State() == StateUp
+	if isUp {
+		own.Snapshot = runningWith(ctx, n, nil).Snapshot
+	}
+	if isUp && !c.isMemoryOnMaster(ctx) {
+		if err := n.saveAsSnapshot(ctx, own); err != nil {
+			return false, say.Errorf("it may have taken writes of its own, and can't save them: %w",
+				"它可能自己接受过写入，却无法保存这些写入：%w", err)
 		}
-	} else if !c.isSnapshotOnMaster(ctx, own.Folder, own.Layout.Snapshot) {
-		differing = append(differing, own.Layout.Snapshot)
+		return true, nil
 	}
-	found, err := holdings.Files(os.DirFS(own.Folder))
-	if err != nil {
-		return nil, err
-	}
-	for _, f := range found {
-		isOtherSnapshot := f.ID != "" && f.Name != own.Layout.Snapshot
-		if isOtherSnapshot && !c.isSnapshotOnMaster(ctx, own.Folder, f.Name) {
-			differing = append(differing, f.Name)
+	found, err := holdings.Files(os.DirFS(n.Dir()))
+	return slices.ContainsFunc(found, func(f holdings.DataFile) bool {
+		isDecided := f.ID == "" // by checkFilesAreHeld, without a history
+		if f.Name == own.Snapshot {
+			isDecided = isUp // by its memory
 		}
-	}
-	for _, name := range differing {
-		own.Layout = holdings.Layout{Snapshot: name}
-		sources = append(sources, own)
-	}
-	return slices.DeleteFunc(sources, func(s members.Source) bool { return !s.HasFiles() }), ctx.Err()
+		return !isDecided && !c.isFileOnMaster(ctx, f)
+	}), err
 }
 
-func (c replicaComparison) isSnapshotOnMaster(ctx context.Context, folder, name string) bool {
-	now := c.replica.lab.keyTime.save(forExport).Keys
-	saved, err := holdings.ReadInventory(os.DirFS(folder), name, now)
-	return err == nil && c.lackingOnMaster(ctx, saved).IsEmpty()
+func (c replicaComparison) isFileOnMaster(ctx context.Context, f holdings.DataFile) bool {
+	saved, err := f.All()
+	if err != nil {
+		return false
+	}
+	lacking, err := c.lackingOnMaster(ctx, saved)
+	return err == nil && len(lacking) == 0
 }
 
 // recompareTimeout is how long the keys that differ are compared again, since the master may just be changing them.
@@ -108,15 +103,15 @@ func (c replicaComparison) isMemoryOnMaster(ctx context.Context) bool {
 	if err != nil {
 		return false
 	}
-	rest, err := c.compareKeys(ctx, keys)
-	if err != nil || rest.IsEmpty() || !c.isLinked {
-		return err == nil && rest.IsEmpty()
+	keys, err = c.compareKeys(ctx, append(keys, holdings.AllLibraries()))
+	if err != nil || len(keys) == 0 || !c.isLinked {
+		return err == nil && len(keys) == 0
 	}
 	waitCtx, cancel := context.WithTimeout(ctx, recompareTimeout)
 	defer cancel()
 	waitErr := c.replica.lab.life.WaitUntilMet(waitCtx, say.Text{}, func() []say.Text {
-		rest, err = c.compareKeys(ctx, rest.KeyNames())
-		if err != nil || rest.IsEmpty() {
+		keys, err = c.compareKeys(ctx, keys)
+		if err != nil || len(keys) == 0 {
 			return nil
 		}
 		return []say.Text{{En: c.replica.ID()}}
@@ -124,23 +119,20 @@ func (c replicaComparison) isMemoryOnMaster(ctx context.Context) bool {
 	return waitErr == nil && err == nil
 }
 
-// compareKeys returns what the master lacks of these keys of the replica, and of its libraries.
-func (c replicaComparison) compareKeys(ctx context.Context, keys []holdings.Key) (holdings.Inventory, error) {
-	own, err := c.replica.completeInventory(ctx, keys)
+// compareKeys returns those of the replica's keys that the master lacks, or has with another value.
+func (c replicaComparison) compareKeys(ctx context.Context, keys []holdings.Key) ([]holdings.Key, error) {
+	own, err := liveContents(ctx, c.replica)(keys)
 	if err != nil {
-		return own, err
+		return nil, err
 	}
-	return c.lackingOnMaster(ctx, own), nil
+	return c.lackingOnMaster(ctx, own)
 }
 
-// lackingOnMaster returns all of an inventory if the master can't be read.
-func (c replicaComparison) lackingOnMaster(ctx context.Context, own holdings.Inventory) holdings.Inventory {
-	if c.master == nil || own.IsEmpty() {
-		return own
+func (c replicaComparison) lackingOnMaster(ctx context.Context, own holdings.Digests) ([]holdings.Key, error) {
+	var masters []holdings.Contents
+	if c.master != nil {
+		masters = append(masters, liveContents(ctx, c.master))
 	}
-	held, err := c.master.inventory(ctx, own.KeyNames())
-	if err != nil {
-		return own
-	}
-	return own.Without(held)
+	gap, err := holdings.Compare(own, masters, c.replica.lab.keyTime.now)
+	return gap.Keys(), err
 }

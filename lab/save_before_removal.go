@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"redislab/lab/internal/keptdir"
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/members"
 	"redislab/lab/say"
@@ -26,7 +27,7 @@ func (n *Node) giveAndSaveShares(ctx context.Context, v View, shares []members.S
 	if err != nil {
 		return say.Errorf("reading its function libraries: %w", "读取它的函数库：%w", err)
 	}
-	if !hasSlots && len(libraries) == 0 && !hasDataFiles(n, n.startSettings(nil)) {
+	if !hasSlots && len(libraries) == 0 && !presentFolder(n).HasFiles() {
 		return nil
 	}
 	if err := n.giveLibraries(ctx, libraries, takers); err != nil {
@@ -40,13 +41,13 @@ func (n *Node) giveAndSaveShares(ctx context.Context, v View, shares []members.S
 	if !hasSlots {
 		return nil
 	}
-	return n.giveSharesWithCopy(ctx, shares, n.filesOfShard(v))
+	return n.giveSharesWithCopy(ctx, shares, n.foldersOfShard(v))
 }
 
 // giveSharesWithCopy sets files aside until each taker has saved its share. The keys exist only in memory for a while:
 // the node may save at any time, and with its last slot it and its replicas begin to copy another master.
-func (n *Node) giveSharesWithCopy(ctx context.Context, shares []members.Share, sources []members.Source) error {
-	aside, err := members.SetAside(n.lab.dir, n.ID(), sources)
+func (n *Node) giveSharesWithCopy(ctx context.Context, shares []members.Share, folders map[string]keptdir.Folder) error {
+	aside, err := keptdir.BeforeRemoval(n.lab.dir, folders)
 	if err != nil {
 		return err
 	}
@@ -55,8 +56,9 @@ func (n *Node) giveSharesWithCopy(ctx context.Context, shares []members.Share, s
 			break
 		}
 	}
-	if err != nil && len(sources) > 0 {
-		return say.Errorf("%w; its earlier files are in %s", "%w；它原来的文件在 %s", err, aside.Keep())
+	if err != nil && len(folders) > 0 {
+		err = say.Errorf("%w; its earlier files are in %s", "%w；它原来的文件在 %s", err, aside.Path())
+		return errors.Join(err, aside.Keep())
 	}
 	return errors.Join(err, aside.Drop())
 }
@@ -81,14 +83,17 @@ func (n *Node) giveAndSaveShare(ctx context.Context, s members.Share) error {
 	return nil
 }
 
-// filesOfShard returns the data files of a cluster's master and of its replicas.
-func (n *Node) filesOfShard(v View) (sources []members.Source) {
+// foldersOfShard returns the folders of a cluster's master and of its replicas, if they have data files.
+func (n *Node) foldersOfShard(v View) map[string]keptdir.Folder {
+	n.lab.syncNodeFiles()
+	folders := map[string]keptdir.Folder{}
 	for _, o := range n.lab.clusterNodes() {
-		if o == n || v.Node(o.ID()).MasterID == n.ID() {
-			sources = append(sources, dataSource(o, o.startSettings(nil)))
+		isInShard := o == n || v.Node(o.ID()).MasterID == n.ID()
+		if folder := presentFolder(o); isInShard && folder.HasFiles() {
+			folders[o.ID()] = folder
 		}
 	}
-	return lists.Filter(sources, members.Source.HasFiles)
+	return folders
 }
 
 // giveLibraries gives the takers those function libraries of the node that they lack. It replaces none.
@@ -127,7 +132,7 @@ func (n *Node) takeLibrary(ctx context.Context, name, code string) (bool, error)
 // Even a replica's files may be the only ones with some keys.
 func (n *Node) haveMastersSave(ctx context.Context, v View) error {
 	l := n.lab
-	if !l.KeepsDir() || n.spec.Sentinel || !hasDataFiles(n, n.startSettings(nil)) {
+	if !l.KeepsDir() || n.spec.Sentinel || !presentFolder(n).HasFiles() {
 		return nil
 	}
 	masters, seen := l.healthyMasters(v, n), v.Node(n.ID())

@@ -10,7 +10,6 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
-	"redislab/lab/internal/members"
 	"redislab/lab/internal/testkit"
 	"redislab/node/testset"
 )
@@ -77,7 +76,7 @@ func TestTakersSaveBeforeAMasterGoes(t *testing.T) {
 					testkit.Equal(t, key, l.MasterOf(t, key).Get(key), "precious")
 				}
 				resizeCase{script: "@node-2 FCALL one 0 = 1"}.play(t, l)
-				testkit.Equal(t, "a copy is left", strings.Contains(keptDataNotices(l), members.AsideName), false)
+				testkit.Equal(t, "a copy is left", strings.Contains(keptDataNotices(l), "before-remove"), false)
 			})
 		})
 	}
@@ -94,19 +93,19 @@ func TestAnInterruptedRemovalKeepsTheEarlierFiles(t *testing.T) {
 		testkit.Must(t, l.Clock().Sleep(t.Context(), time.Second))
 		killed := asAfterKill(t, l)
 		doAll(t, l, "kill node-2")
-		testkit.Match(t, "remove-node", <-removed, "…its earlier files are in …"+members.AsideName)
-		kept := filesWith(t, filepath.Join(l.Dir(), members.AsideName), "precious")
+		testkit.Match(t, "remove-node", <-removed, "…its earlier files are in …before-remove")
+		kept := filesWith(t, filepath.Join(l.Dir(), "before-remove"), "precious")
 		testkit.Match(t, "files with the keys", kept, "…/node-1/appendonlydir/…")
 		testkit.Must(t, l.Close())
 
 		for _, wantsNotice := range []bool{true, false} {
 			l, err := lab.Start(t.Context(), topology, inproc.Sim(), lab.Dir(killed))
 			testkit.Must(t, err)
-			isNamed := strings.Contains(keptDataNotices(l), filepath.Join(killed, members.AsideName))
+			isNamed := strings.Contains(keptDataNotices(l), filepath.Join(killed, "before-remove"))
 			testkit.Equal(t, "the copy is named", isNamed, wantsNotice)
 			testkit.Must(t, l.Close())
 		}
-		testkit.Equal(t, "after a kill", filesWith(t, filepath.Join(killed, members.AsideName), "precious"), kept)
+		testkit.Equal(t, "after a kill", filesWith(t, filepath.Join(killed, "before-remove"), "precious"), kept)
 	})
 }
 

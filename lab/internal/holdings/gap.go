@@ -15,8 +15,11 @@ type Gap struct {
 	Unknown   []Key // a holder has the key, but the values can't be compared
 }
 
+// Keys returns all keys of the gap.
+func (g Gap) Keys() []Key { return slices.Concat(g.Missing, g.Different, g.Unknown) }
+
 // IsEmpty reports whether the holders have everything.
-func (g Gap) IsEmpty() bool { return len(g.Missing)+len(g.Different)+len(g.Unknown) == 0 }
+func (g Gap) IsEmpty() bool { return len(g.Keys()) == 0 }
 
 // Compare looks for each wanted key at the holders. It leaves out the keys that have expired by the time of now.
 func Compare(wanted Digests, holders []Contents, now func() time.Time) (Gap, error) {

@@ -13,6 +13,9 @@ import (
 // Query sends commands to a running node in one pipeline. An error reply is a value, not an error.
 type Query func(commands ...[]string) ([]resp.Value, error)
 
+// AllLibraries returns a key for which [LiveContents] reads every library.
+func AllLibraries() Key { return Key{DB: libraryDB} }
+
 // LiveContents reads keys and libraries from a running node. It leaves the connection in database 0.
 func LiveContents(query Query, isCluster bool) Contents {
 	const keysPerBatch = 500

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -18,7 +19,10 @@ import (
 const (
 	beforeStart  = "before-start"
 	beforeRepair = "before-repair"
+	beforeRemove = "before-remove"
 )
+
+var backupName = regexp.MustCompile(`^(` + beforeStart + `|` + beforeRepair + `|` + beforeRemove + `)(-\d+)?$`)
 
 // uncheckedName is an empty file in a backup that has yet to be dropped or announced.
 const uncheckedName = ".unchecked"
@@ -76,7 +80,7 @@ func findBackups(dir string) (announced, unchecked []string, err error) {
 	for _, e := range entries {
 		path := filepath.Join(dir, e.Name())
 		switch {
-		case !strings.HasPrefix(e.Name(), beforeStart) && !strings.HasPrefix(e.Name(), beforeRepair):
+		case !backupName.MatchString(e.Name()):
 		case exists(filepath.Join(path, uncheckedName)):
 			unchecked = append(unchecked, path)
 		default:

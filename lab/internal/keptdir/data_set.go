@@ -25,9 +25,10 @@ type dataSet struct {
 	manifest string // "" for none
 	isAOF    bool
 
-	isMemory      bool // it has what the node had at its end
-	hasExactCount bool // a snapshot has counted its keys
-	sum           fingerprint
+	isMemory         bool // it has what the node had at its end
+	hasExactCount    bool // a snapshot has counted its keys
+	mayHaveOwnWrites bool // which no history has
+	sum              fingerprint
 }
 
 func (s *dataSet) names() []string { return Stamp(s.Files).names() }
@@ -86,7 +87,7 @@ func (s *dataSet) learnFrom(n note) {
 			s.FormerID, s.ForkedAt, s.IsCurrent = n.Memory.FormerID, n.Memory.ForkedAt, n.Memory.IsCurrent
 		}
 	}
-	s.IsWritable = n.Memory.IsWritable
+	s.IsWritable, s.mayHaveOwnWrites = n.Memory.IsWritable, n.MayHaveOwnWrites
 }
 
 // dataSets returns all data in a folder, whatever a node's settings make of it.

@@ -106,7 +106,8 @@ func (j *judge) isImplied(n *nodeCopy, s *dataSet) bool {
 }
 
 func includeByHistory(holders []holdings.Copy, s *dataSet) bool {
-	return slices.ContainsFunc(holders, func(holder holdings.Copy) bool { return holdings.HasByHistory(holder, s.Copy) })
+	includes := func(holder holdings.Copy) bool { return holdings.HasByHistory(holder, s.Copy) }
+	return !s.mayHaveOwnWrites && slices.ContainsFunc(holders, includes)
 }
 
 func (j *judge) compare(s *dataSet) doubt {

@@ -27,6 +27,11 @@ func (f Folder) fs() fs.FS { return os.DirFS(f.Path) }
 
 func (f Folder) join(name string) string { return filepath.Join(f.Path, filepath.FromSlash(name)) }
 
+// HasFiles reports whether the folder has the snapshot or the append-only file that its layout names.
+func (f Folder) HasFiles() bool {
+	return exists(f.join(f.Snapshot)) || exists(f.join(f.AOFPrefix)) || exists(f.join(f.Manifest()))
+}
+
 // Notice tells the user what has become of a node's data. Node is "" if it is about a whole copy.
 type Notice struct {
 	Node string

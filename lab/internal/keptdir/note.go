@@ -27,6 +27,8 @@ type note struct {
 	Snapshot fingerprint `json:"snapshot,omitempty"`
 	// Earlier are data sets that the memory has replaced. They matter only if the memory's own files aren't served.
 	Earlier []fingerprint `json:"earlier,omitempty"`
+	// MayHaveOwnWrites means that a client may have made the replica writable for a while.
+	MayHaveOwnWrites bool `json:"may_have_own_writes,omitempty"`
 }
 
 // SnapshotAge says what a node's snapshot has, compared with its memory at the end.
@@ -44,12 +46,14 @@ type Ending struct {
 	Memory   holdings.Copy
 	Snapshot SnapshotAge
 	Served   []Stamp // see Start.Served; none if the node has restarted since
+
+	MayHaveOwnWrites bool // although Memory isn't known to be writable
 }
 
 // WriteNote records a node's ending. If f.UsesAOF, the append-only file must have the memory. Without the note, the
 // next start is only more careful, so there is no error.
 func (f Folder) WriteNote(e Ending) {
-	n := note{Version: noteVersion, Memory: e.Memory}
+	n := note{Version: noteVersion, Memory: e.Memory, MayHaveOwnWrites: e.MayHaveOwnWrites}
 	var aofParts []string
 	if f.UsesAOF {
 		aofParts, _ = f.LoadedNames(f.fs()) // a broken manifest keeps the node from starting

@@ -4,12 +4,11 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
-	"io"
 	"io/fs"
-	"os"
 	"slices"
 
 	"redislab/lab/say"
+	"redislab/lab/textfile"
 	"redislab/node/files"
 )
 
@@ -35,7 +34,7 @@ type mastersFile struct {
 
 // read returns nothing if there is no file.
 func (f *mastersFile) read() ([]succession, error) {
-	text, err := readAtMost(f.path, maxMastersBytes)
+	text, err := textfile.ReadBytes(f.path, maxMastersBytes)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
@@ -53,19 +52,6 @@ func (f *mastersFile) read() ([]succession, error) {
 	}
 	f.text = text
 	return slices.DeleteFunc(content.Groups, func(s succession) bool { return s.Master == "" }), nil
-}
-
-func readAtMost(path string, maxBytes int) ([]byte, error) {
-	file, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = file.Close() }() // it was only read
-	text, err := io.ReadAll(io.LimitReader(file, int64(maxBytes)+1))
-	if len(text) > maxBytes {
-		return nil, say.Errorf("it is larger than %d bytes", "它超过了 %d 字节", maxBytes)
-	}
-	return text, err
 }
 
 // write replaces the file if its content changes. A file that this release can't use stays under another name.

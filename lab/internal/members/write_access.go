@@ -32,6 +32,7 @@ type WriteAccess struct {
 	beganClean      bool // the last launch began without such writes
 	endedClean      bool // and it has ended without any
 	wasSeenWritable bool
+	mayHaveChanged  bool // by what it showed at one of its ends
 }
 
 // Launched notes a launch. beginsAnew means that the node has neither data nor a past.
@@ -40,6 +41,7 @@ func (w *WriteAccess) Launched(beginsAnew bool) {
 	defer w.mu.Unlock()
 	w.beganClean, w.endedClean = beginsAnew || w.endedClean, false
 	w.wasSeenWritable = w.wasSeenWritable && !beginsAnew
+	w.mayHaveChanged = w.mayHaveChanged && !beginsAnew
 }
 
 // Ended notes what the node showed just before its end. An end without this call leaves a doubt.
@@ -48,6 +50,14 @@ func (w *WriteAccess) Ended(last Access) {
 	defer w.mu.Unlock()
 	w.endedClean = w.beganClean && last == AlwaysReadOnly
 	w.wasSeenWritable = w.wasSeenWritable || last == Writable
+	w.mayHaveChanged = w.mayHaveChanged || last != AlwaysReadOnly
+}
+
+// MayHaveChanged reports whether one of the node's ends has failed to show that it was read-only since its launch.
+func (w *WriteAccess) MayHaveChanged() bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.mayHaveChanged
 }
 
 // WasSeenWritable reports whether the node was writable at one of its ends.

@@ -3,8 +3,6 @@ package lab
 import (
 	"context"
 	"errors"
-	"maps"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -34,39 +32,6 @@ func (n *Node) libraries(ctx context.Context) (map[string]string, error) {
 		codes[fields["library_name"]] = fields["library_code"]
 	}
 	return codes, nil
-}
-
-// inventory returns a running node's libraries, and those of the keys that it shows.
-func (n *Node) inventory(ctx context.Context, keys []holdings.Key) (holdings.Inventory, error) {
-	codes, err := n.libraries(ctx)
-	if err != nil {
-		return holdings.Inventory{}, err
-	}
-	inv := holdings.Inventory{Libraries: slices.Collect(maps.Values(codes))}
-	if len(keys) > 0 {
-		inv.Keys, err = liveContents(ctx, n)(keys)
-	}
-	return inv, err
-}
-
-// completeInventory is inventory, but fails if a key exists that the node doesn't show.
-func (n *Node) completeInventory(ctx context.Context, keys []holdings.Key) (holdings.Inventory, error) {
-	inv, err := n.inventory(ctx, keys)
-	if err != nil {
-		return inv, err
-	}
-	conn := n.readerConn()
-	defer conn.Close()
-	for _, key := range keys {
-		if _, ok := inv.Keys[key]; ok {
-			continue
-		}
-		replies, err := askAll(ctx, conn, []string{"SELECT", strconv.Itoa(key.DB)}, []string{"EXISTS", key.Name})
-		if err != nil || replies[1].Int > 0 {
-			return inv, errUnreadable
-		}
-	}
-	return inv, nil
 }
 
 // scanKeys returns the keys in all databases of a running node.
