@@ -18,7 +18,7 @@ import (
 // How long a start in a kept folder waits after its last progress.
 const (
 	servingStallTimeout = 15 * time.Second // then it goes on; sentinels ask their nodes only every ten seconds
-	outageStallTimeout  = 25 * time.Second // then it fails, which leaves time to close the lab within 30 seconds
+	outageStallTimeout  = 20 * time.Second // then it fails, which leaves time to close the lab within 30 seconds
 )
 
 // keptStart is the last part of a start in a kept folder.

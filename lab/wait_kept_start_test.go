@@ -78,7 +78,7 @@ func TestKeptLabThatCannotServeFailsWithAdviceThatWorks(t *testing.T) {
 			"@node-1 CLUSTER DELSLOTS 5; @node-2 CLUSTER DELSLOTS 5; @node-3 CLUSTER DELSLOTS 5", "cluster:3,0",
 			"…slots 5 have no master; …add cluster-require-full-coverage=no…", partial},
 		"a slot that its master has given up": {"cluster:3,0", "@node-1 CLUSTER DELSLOTS 5", "cluster:3,0",
-			"…has made no progress for 25s: …add cluster-require-full-coverage=no…", partial},
+			"…has made no progress for 20s: …add cluster-require-full-coverage=no…", partial},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inproc.Bubble(t, func(t *testing.T) {
