@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -16,6 +17,7 @@ import (
 	"redislab/lab/internal/nodeconf"
 	"redislab/lab/say"
 	"redislab/node/config/confline"
+	"redislab/node/files"
 	"redislab/node/resp"
 )
 
@@ -225,11 +227,21 @@ func (s savedNode) writeFiles(folder, oldDir, newDir string) error {
 		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 			return err
 		}
-		if err := os.WriteFile(path, data, 0o644); err != nil {
+		opts := files.ReplaceOptions{Perm: copyMode(name), NoSync: true}
+		if err := files.Replace(path, bytes.NewReader(data), opts); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// copyMode returns the mode for the copy of a node's file. Any file but its data may hold a password or a TLS key.
+func copyMode(name string) fs.FileMode {
+	switch filepath.Ext(name) {
+	case ".rdb", ".aof", ".manifest":
+		return 0o644
+	}
+	return files.Private
 }
 
 // innerBindPattern matches a line that binds a process to its loopback address behind the lab's proxy.

@@ -3,6 +3,7 @@ package lab
 import (
 	"cmp"
 	"os"
+	"strings"
 
 	"redislab/lab/internal/certs"
 	"redislab/lab/internal/nodeconf"
@@ -60,9 +61,6 @@ func (n *Node) writeConfigWith(start nodeconf.Start) error {
 		if err := seal.BackUp(path); err != nil {
 			return say.Errorf("node %s: backing up its configuration file: %w", "%s：备份配置文件：%w", n.spec.ID, err)
 		}
-		if err := files.Remove(path); err != nil {
-			return say.Errorf("node %s: replacing its configuration file: %w", "%s：替换配置文件：%w", n.spec.ID, err)
-		}
 	}
 	text := n.lab.conf().Config(n.conf(), start)
 	if !n.lab.isTempDir {
@@ -76,9 +74,12 @@ func (n *Node) writeConfigWith(start nodeconf.Start) error {
 	return n.storeConfig(path, text)
 }
 
+// storeConfig replaces the configuration file. The file is private even without a password, since CONFIG REWRITE can
+// add one.
 func (n *Node) storeConfig(path, text string) error {
 	n.savedConfig.Store(&text)
-	if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
+	opts := files.ReplaceOptions{Perm: files.Private, NoSync: n.lab.isTempDir}
+	if err := files.Replace(path, strings.NewReader(text), opts); err != nil {
 		return say.Errorf("node %s: writing its configuration file: %w", "%s：写配置文件：%w", n.spec.ID, err)
 	}
 	return nil

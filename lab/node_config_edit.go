@@ -10,6 +10,7 @@ import (
 	"redislab/lab/internal/topology"
 	"redislab/lab/output"
 	"redislab/lab/say"
+	"redislab/node/files"
 )
 
 const maxConfigBytes = 256 << 10
@@ -27,7 +28,7 @@ func (n *Node) editConfig(redirect, text string) error {
 	if len(old)+len(text) > maxConfigBytes {
 		return say.Errorf("a configuration can have at most %d KB: shorten it", "配置最多 %d KB：请缩短", maxConfigBytes>>10)
 	}
-	if err := output.Replace(path, append(old, text...), 0o644); err != nil {
+	if err := output.Replace(path, append(old, text...), files.Private); err != nil {
 		return say.Errorf("node %s: writing its configuration file: %w", "%s：写配置文件：%w", n.spec.ID, err)
 	}
 	saved := string(old) + text

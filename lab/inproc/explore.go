@@ -19,8 +19,10 @@ import (
 	"redislab/lab/internal/seal"
 	"redislab/lab/internal/simtime"
 	"redislab/lab/say"
+	"redislab/lab/secret"
 	"redislab/lab/textfile"
 	"redislab/lab/verdict"
+	"redislab/node/files"
 )
 
 // Explore searches for faults that a program doesn't survive. It runs body once for each schedule of faults, as [Simulate] does, while nodes die and
@@ -68,7 +70,7 @@ func writeScenario(path, text string) error {
 	if err := seal.BackUp(path); err != nil {
 		return err
 	}
-	return os.WriteFile(path, []byte(seal.Add(text)), 0o644)
+	return files.Replace(path, strings.NewReader(seal.Add(text)), files.ReplaceOptions{Perm: secret.FileMode(text)})
 }
 
 // saveScenario writes the scenario of a failure to a file, and says what can be done with it.

@@ -153,6 +153,9 @@ func (known passwords) hide(text string) string {
 	return replace(text, func(string, bool) string { return Hidden })
 }
 
+// IsIn reports whether text has a password. A file with such a text should be readable only by its owner.
+func IsIn(text string) bool { return Hide(text) != text }
+
 // Hide returns text without passwords.
 func Hide(text string, sources ...string) string { return find(sources).hide(text) }
 

@@ -110,6 +110,9 @@ func (s searchFlags) printFailure(out io.Writer, lang say.Lang, r explore.Report
 	file = cmp.Or(file, freeName("explore-%d.txt"))
 	place, err := output.CheckSealed(file, isFinding)
 	if err == nil {
+		if secret.IsIn(r.File()) {
+			place.MakePrivate()
+		}
 		err = place.WriteString(r.File())
 	}
 	if err != nil {

@@ -20,6 +20,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/secret"
 	"redislab/node/resp"
 	"redislab/tui/internal/savedtest"
 	"redislab/tui/ports"
@@ -236,17 +237,18 @@ func (s *Session) SaveScenario() (file string, err error) {
 	if done.Name == "" {
 		return "", errors.New("the topology of a lesson has no name to play it again by")
 	}
+	text := done.String()
 	for n := 1; n <= maxSavedScenarios; n++ {
 		file = fmt.Sprintf("playground-%d.txt", n)
 		path := filepath.Join(s.reg.ScenarioDir, file)
-		f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
+		f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, secret.FileMode(text))
 		if errors.Is(err, os.ErrExist) {
 			continue
 		}
 		if err != nil {
 			return "", fmt.Errorf("keeping the scenario: %w", err)
 		}
-		_, err = f.WriteString(done.String())
+		_, err = f.WriteString(text)
 		if err = errors.Join(err, f.Close()); err != nil {
 			return "", errors.Join(fmt.Errorf("keeping the scenario: %w", err), os.Remove(path)) // a part of it would play as if it were whole
 		}

@@ -21,6 +21,7 @@ import (
 	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/node/config/confline"
+	"redislab/node/files"
 	"redislab/node/resp"
 )
 
@@ -78,7 +79,7 @@ func (h *Hold) Launch(n Node, launch func() error) error {
 	for _, t := range timeouts {
 		held += timeout{t.master, millis(heldTimeout)}.directive()
 	}
-	if err := os.WriteFile(path, []byte(held), 0o644); err != nil {
+	if err := os.WriteFile(path, []byte(held), files.Private); err != nil {
 		return err
 	}
 	h.mu.Lock()
@@ -90,7 +91,7 @@ func (h *Hold) Launch(n Node, launch func() error) error {
 	if err = launch(); err == nil && n.Spec().Sentinel { // the file is the sentinel's now, and it rewrites it after the command
 		return nil
 	}
-	return errors.Join(err, os.WriteFile(path, config, 0o644))
+	return errors.Join(err, os.WriteFile(path, config, files.Private))
 }
 
 // failureTimeouts returns the failure timeouts in a node's configuration. It returns none if the node may refuse the command that sets them.

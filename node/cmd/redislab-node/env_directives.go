@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"redislab/node/config"
+	"redislab/node/files"
 	"redislab/node/resp"
 	"redislab/node/version"
 )
@@ -25,7 +26,7 @@ func writeInitialConf(args []string, text string) error {
 	if text == "" || len(args) == 0 || strings.HasPrefix(args[0], "-") {
 		return nil
 	}
-	file, err := os.OpenFile(args[0], os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o644)
+	file, err := os.OpenFile(args[0], os.O_CREATE|os.O_EXCL|os.O_WRONLY, files.Private)
 	if errors.Is(err, fs.ErrExist) {
 		return nil
 	}

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"redislab/lab/say"
+	"redislab/lab/secret"
 )
 
 // Saved is a test on disk.
@@ -81,7 +82,7 @@ func writeModule(ctx context.Context, dir, clone, source string) (hasLab bool, e
 	}
 	files["go.mod"] = goMod(modules)
 	for name, text := range files {
-		err = cmp.Or(err, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644))
+		err = cmp.Or(err, os.WriteFile(filepath.Join(dir, name), []byte(text), secret.FileMode(text)))
 	}
 	if err != nil {
 		return false, errors.Join(err, os.RemoveAll(dir))
