@@ -36,6 +36,7 @@ type server struct {
 	clients  sync.Map // *client by name
 	log      buffer
 	diskFull atomic.Bool
+	held     *heldJobs // nil until the step "hold"
 }
 
 func (w *world) server(name string) *server {

@@ -39,6 +39,14 @@ func (s *server) step(conn string, words []string) string {
 		s.running().Pause()
 	case "resume":
 		s.running().Resume()
+	case "hold": // background jobs wait for their turns from now on
+		s.held = holdJobs(s.running())
+	case "jobs": // the names of the jobs that wait, oldest first
+		return s.held.names()
+	case "turn": // turn INDEX lets one of them take a step
+		s.held.giveTurn(s.number(args[0]))
+	case "release": // jobs run freely again
+		s.held.release()
 	case "status":
 		return s.status()
 	case "disk": // disk full, or disk ok
@@ -130,6 +138,7 @@ func (s *server) kill() {
 		must(s.t, c.(*client).Close())
 	}
 	s.clients.Clear()
+	s.held.release()
 	if s.node != nil {
 		s.node.Kill()
 	}

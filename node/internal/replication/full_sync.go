@@ -186,17 +186,17 @@ func (rep *Shell) startFullSync() {
 	for _, l := range links {
 		s.add(l)
 	}
-	rep.Host.Go(s.transfer)
+	rep.Disk.StartJob("send", s.transfer)
 }
 
 // transfer makes the snapshot and sends it. It is called without the lock.
-func (s *outgoingSync) transfer() {
+func (s *outgoingSync) transfer(job storage.Job) {
 	s.announce(s.diskless)
 	var err error
 	if s.diskless {
 		err = s.stream()
 	} else {
-		err = s.sendViaDisk()
+		err = s.sendViaDisk(job)
 	}
 	if err != nil && !errors.Is(err, persist.ErrAborted) {
 		s.rep.Warnf("Background transfer error: %v", err)
@@ -314,7 +314,7 @@ func (s *outgoingSync) countSent(bytes int64) {
 }
 
 // sendViaDisk writes dbfilename and sends the file to each replica.
-func (s *outgoingSync) sendViaDisk() error {
+func (s *outgoingSync) sendViaDisk(job storage.Job) error {
 	if !s.rep.Enter() {
 		return persist.ErrAborted
 	}
@@ -322,7 +322,7 @@ func (s *outgoingSync) sendViaDisk() error {
 	s.rep.Leave()
 	err := s.rep.Disk.CheckDiskSpace()
 	if err == nil {
-		err = storage.SaveFileAtomically(dir, name, func(w io.Writer) error { return s.snapshot.Encode(&keepaliveWriter{s: s, w: w}) }, s.snapshot.Place)
+		err = storage.SaveFileAtomically(dir, name, s.encodeWithKeepalives, job.Placer(s.snapshot))
 	}
 	if !s.rep.Enter() {
 		return persist.ErrAborted
@@ -364,6 +364,10 @@ func (s *outgoingSync) sendViaDisk() error {
 		})
 	}
 	return nil
+}
+
+func (s *outgoingSync) encodeWithKeepalives(w io.Writer) error {
+	return s.snapshot.Encode(&keepaliveWriter{s: s, w: w})
 }
 
 // refCountedFile is a file that several goroutines read. The last one to release it closes it.

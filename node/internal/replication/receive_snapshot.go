@@ -45,6 +45,7 @@ func (l *masterLink) receiveSnapshot(sameHistory bool) error {
 	if err != nil {
 		return err
 	}
+	l.loadJob.AwaitTurn()
 	return l.loadReceived(tmp, sameHistory, func(db int) { l.adoptHistory(usedMark, db) })
 }
 
@@ -163,7 +164,7 @@ func (l *masterLink) createTemp() (*files.Replacement, error) {
 	if err != nil {
 		return nil, l.rep.replErrorf("Opening the temp file needed for MASTER <-> REPLICA synchronization: %w", syserr.Plain(err))
 	}
-	l.tempPath = out.Name()
+	l.tempPath, l.loadJob = out.Name(), l.rep.Disk.NewJob("load")
 	return out, nil
 }
 

@@ -14,6 +14,7 @@ import (
 	"redislab/node/files"
 	"redislab/node/internal/clients"
 	"redislab/node/internal/core"
+	"redislab/node/internal/storage"
 	"redislab/node/persist"
 	"redislab/node/rdb"
 	"redislab/node/repl"
@@ -184,6 +185,7 @@ type masterLink struct {
 	dbfile    string
 	rdbCheck  rdb.Handler // how a received RDB is checked
 	tempPath  string      // the file that receives the RDB, "" before there was one
+	loadJob   storage.Job // loads that file
 }
 
 // startMasterLink starts one attempt to connect, sync and stream.

@@ -23,6 +23,8 @@ type aofHost struct {
 	disk *Disk
 }
 
+func (h aofHost) Go(run func()) { h.disk.StartJob("file", func(Job) { run() }) }
+
 func (h aofHost) NoteLatency(event string, took time.Duration) { h.disk.RecordLatency(event, took) }
 
 func (h aofHost) Saving() bool { return h.disk.runningSnapshot != nil }
@@ -82,8 +84,9 @@ func (disk *Disk) rewriteAOF() error {
 	}
 	r := disk.beginSnapshot(persist.ForRewrite, !base.RDB)
 	disk.CountFork()
-	disk.Host.Go(func() {
+	disk.StartJob("rewrite", func(job Job) {
 		err := base.Create(r.Encode)
+		job.AwaitTurn()
 		if !disk.Enter() {
 			base.Discard()
 			return

@@ -122,10 +122,10 @@ func (disk *Disk) bgsave() error {
 	disk.Noticef("Background saving started by pid %d", os.Getpid())
 	disk.EmitEvent(event.SaveBegin)
 	dir, name := disk.Dir(), disk.Directives.String("dbfilename")
-	disk.Host.Go(func() {
+	disk.StartJob("save", func(job Job) {
 		err := disk.CheckDiskSpace()
 		if err == nil {
-			err = SaveFileAtomically(dir, name, r.Encode, r.Place)
+			err = SaveFileAtomically(dir, name, r.Encode, job.Placer(r))
 		}
 		if !disk.Enter() {
 			return

@@ -21,6 +21,7 @@ import (
 // Disk is the state of a node's snapshots, loads and append-only file.
 type Disk struct {
 	Needs
+	Scheduler Scheduler // nil except in tests
 
 	forkWalk         *store.Walk // being copied into a fork; nil while there is none
 	AOF              *persist.AOF
