@@ -75,12 +75,12 @@ type AOF struct {
 	state    aofState
 	manifest *aof.Manifest
 
-	incrFile      File   // the current increment, nil when off
-	incrBytes     int64  // bytes of it
-	buf           []byte // appended but not written yet
-	db            int    // database of the last command, -1 if the next one needs a SELECT
-	lastTimestamp int64  // time of the last annotation, in seconds
-	inMulti       bool   // a transaction has begun and not ended
+	incrFile      *sharedFile // the current increment, nil when off
+	incrBytes     int64       // bytes of it
+	buf           []byte      // appended but not written yet
+	db            int         // database of the last command, -1 if the next one needs a SELECT
+	lastTimestamp int64       // time of the last annotation, in seconds
+	inMulti       bool        // a transaction has begun and not ended
 
 	totalSize int64 // of all files
 	baseSize  int64 // of all files after the last rewrite
@@ -174,7 +174,7 @@ func (a *AOF) ResetStats() { a.delayedFsyncs = 0 }
 func (a *AOF) Info() AOFInfo {
 	return AOFInfo{
 		On: a.On(), Size: a.totalSize, BaseSize: a.baseSize, Buffered: len(a.buf), Scheduled: a.scheduled,
-		Rewrites: a.count, Failures: a.consecutiveFailures, LastOK: !a.lastFailed, WriteOK: a.writeError == nil,
+		Rewrites: a.count, Failures: a.consecutiveFailures, LastOK: !a.lastFailed, WriteOK: a.Refusal() == nil,
 		LastTook: a.lastDuration, PendingSyncs: int64(a.runningSyncs.Load()), PostponedSyncs: a.delayedFsyncs,
 	}
 }

@@ -176,12 +176,12 @@ func (a *AOF) Start(write func(io.Writer) error) error {
 	return nil
 }
 
-func (a *AOF) openIncr(name string, flag int) (File, error) {
+func (a *AOF) openIncr(name string, flag int) (*sharedFile, error) {
 	f, err := a.fs.OpenFile(a.path(name), os.O_WRONLY|os.O_APPEND|os.O_CREATE|flag, 0o644)
 	if err != nil {
 		return nil, fmt.Errorf("Can't open the append-only file %s: %w", name, Cause(err))
 	}
-	return withRawWrites(f), nil
+	return share(withRawWrites(f)), nil
 }
 
 // deleteHistoryFiles deletes the files that a rewrite has replaced, unless aof-disable-auto-gc keeps them.

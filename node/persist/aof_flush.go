@@ -170,14 +170,14 @@ func (a *AOF) sync(now int64) error {
 		if now > a.lastSyncAt && a.runningSyncs.Load() == 0 {
 			a.advanceDurableOffset()
 			a.syncRequestedBytes, a.lastSyncAt = a.incrBytes, now
-			a.syncInBackground(a.incrFile, a.beginSync(), false)
+			a.syncInBackground(a.incrFile.retain(), a.beginSync())
 		}
 	}
 	return nil
 }
 
-// syncInBackground syncs a file in the background, and then closes it if done is set. It notes the outcome in job.
-func (a *AOF) syncInBackground(f File, job *fsyncJob, done bool) {
+// syncInBackground syncs a file in the background, and then releases it. It notes the outcome in job.
+func (a *AOF) syncInBackground(f *sharedFile, job *fsyncJob) {
 	a.runningSyncs.Add(1)
 	a.syncGroup.Add(1)
 	a.host.Go(func() {
@@ -190,9 +190,7 @@ func (a *AOF) syncInBackground(f File, job *fsyncJob, done bool) {
 		} else {
 			a.syncError.Store(nil)
 		}
-		if done {
-			_ = f.Close()
-		}
+		f.release()
 		job.failed = err != nil
 		job.ended.Store(true)
 		a.runningSyncs.Add(-1)

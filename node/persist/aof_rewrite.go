@@ -64,19 +64,19 @@ func (a *AOF) Finish() {
 // Close closes the current increment without writing anything, as the end of a process does.
 func (a *AOF) Close() {
 	if a.incrFile != nil {
-		_ = a.incrFile.Close()
+		a.incrFile.release()
 		a.incrFile = nil
 	}
 }
 
 // switchIncr makes next the current increment, nil for none. The former one is synced and closed in the background.
-func (a *AOF) switchIncr(next File) {
+func (a *AOF) switchIncr(next *sharedFile) {
 	if a.incrFile != nil {
 		job := &fsyncJob{} // it adds nothing to the fsyncs before it
 		if next != nil && a.hasUnsyncedBytes() {
 			job = a.beginSync()
 		}
-		a.syncInBackground(a.incrFile, job, true)
+		a.syncInBackground(a.incrFile, job)
 	}
 	a.incrFile, a.incrBytes, a.syncRequestedBytes, a.db = next, 0, 0, -1
 	if next == nil {
@@ -159,7 +159,7 @@ func (a *AOF) beginIncr() error {
 		}
 		a.host.Noticef("Creating AOF incr file %s on background rewrite", incr.Name)
 		if err := a.saveManifest(m); err != nil {
-			f.Close()
+			f.release()
 			return err
 		}
 		a.switchIncr(f)

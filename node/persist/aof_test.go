@@ -148,8 +148,8 @@ func TestFailedFsync(t *testing.T) {
 		}
 		disk.StopAfter(0)
 		h.runBackgroundJobs()
-		if a.Refusal() == nil {
-			t.Errorf("appendfsync %s: nothing was said about an fsync that failed", fsync)
+		if err, ok := a.Refusal(), a.Info().WriteOK; err == nil || ok {
+			t.Errorf("appendfsync %s: after a failed fsync, Refusal = %v, WriteOK = %v; want an error", fsync, err, ok)
 		}
 		disk.StopAfter(-1)
 		h.advanceSeconds(1)
@@ -157,8 +157,8 @@ func TestFailedFsync(t *testing.T) {
 			t.Fatal(err)
 		}
 		h.runBackgroundJobs()
-		if err := a.Refusal(); err != nil {
-			t.Errorf("appendfsync %s: after one that worked: %v", fsync, err)
+		if err, ok := a.Refusal(), a.Info().WriteOK; err != nil || !ok {
+			t.Errorf("appendfsync %s: after one that worked, Refusal = %v, WriteOK = %v; want nil", fsync, err, ok)
 		}
 	}
 }
@@ -172,7 +172,7 @@ func (fullFile) Write([]byte) (int, error) { return 0, syscall.ENOSPC }
 func TestRewriteWaitsForUnwrittenCommands(t *testing.T) {
 	a, _, _ := openLog(t, AOFConfig{Fsync: Never})
 	file := a.incrFile
-	a.incrFile = fullFile{file}
+	a.incrFile = share(fullFile{file})
 	appendSet(t, a)
 	if _, err := a.BeginRewrite(); !errors.Is(err, syscall.ENOSPC) {
 		t.Errorf("a rewrite began with %d bytes that the snapshot has too: %v; want %v", a.Info().Buffered, err, syscall.ENOSPC)
@@ -385,5 +385,30 @@ func TestAOFTimestampAnnotations(t *testing.T) {
 	rewrite(t, a, h, "SET d 1", nil)
 	if got := fileWords(t, a, "a.2.base.aof"); got != "#TS:1000007 SET d 1" {
 		t.Errorf("the next base has %s, want %q", got, "#TS:1000007 SET d 1")
+	}
+}
+
+// TestFsyncAfterItsFileWasRetired runs a periodic fsync after the job that ends the use of its increment.
+func TestFsyncAfterItsFileWasRetired(t *testing.T) {
+	h := &slowHost{now: time.Unix(1_000_000, 0)}
+	a := NewAOF(OS{}, h) // a file of Memory still works after Close
+	a.Configure(AOFConfig{Dir: t.TempDir(), DirName: "log", FileName: "a", Fsync: EverySecond})
+	if err := errors.Join(a.Open(true), a.Start(func(io.Writer) error { return nil })); err != nil {
+		t.Fatal(err)
+	}
+	defer a.Close()
+	retired := a.incrFile
+	h.advanceSeconds(1)
+	appendSet(t, a) // begins an fsync
+	if _, err := a.BeginRewrite(); err != nil {
+		t.Fatal(err)
+	}
+	slices.Reverse(h.backgroundJobs)
+	h.runBackgroundJobs()
+	if err := a.Refusal(); err != nil {
+		t.Errorf("Refusal = %v, want nil", err)
+	}
+	if err := retired.Close(); !errors.Is(err, os.ErrClosed) {
+		t.Errorf("closing the retired increment = %v, want %v", err, os.ErrClosed)
 	}
 }
