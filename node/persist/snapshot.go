@@ -84,10 +84,7 @@ func BeginSnapshot(gate Gate, ks *store.Keyspace, now time.Time, c SnapshotConfi
 	if s.walk == nil {
 		return nil
 	}
-	for _, p := range s.walk.Parts() {
-		s.dbSizes[p[0]] = [2]int{p[1], p[2]}
-		s.Total += int64(p[1])
-	}
+	s.setSizes(s.walk.Parts())
 	return s
 }
 
@@ -110,7 +107,26 @@ func newSnapshot(gate Gate, ks *store.Keyspace, now time.Time, c SnapshotConfig)
 
 // EncodeKeyspace writes a snapshot of ks to w while the caller holds the lock. Another snapshot may be under way.
 func EncodeKeyspace(w io.Writer, ks *store.Keyspace, c SnapshotConfig) error {
+	return newSnapshot(nil, ks, time.Time{}, c).encodeAtOnce(w)
+}
+
+// SaveKeyspace is like EncodeKeyspace, and also writes the size of each database, as any saved RDB file has it.
+func SaveKeyspace(w io.Writer, ks *store.Keyspace, c SnapshotConfig) error {
 	s := newSnapshot(nil, ks, time.Time{}, c)
+	s.setSizes(ks.Parts())
+	return s.encodeAtOnce(w)
+}
+
+// setSizes takes the sizes of the databases from the result of store.Walk.Parts.
+func (s *Snapshot) setSizes(parts [][3]int) {
+	for _, p := range parts {
+		s.dbSizes[p[0]] = [2]int{p[1], p[2]}
+		s.Total += int64(p[1])
+	}
+}
+
+// encodeAtOnce writes all keys without a walk.
+func (s *Snapshot) encodeAtOnce(w io.Writer) error {
 	if s.refusal != nil {
 		return s.refusal
 	}
@@ -118,7 +134,7 @@ func EncodeKeyspace(w io.Writer, ks *store.Keyspace, c SnapshotConfig) error {
 	if err := s.format.begin(w); err != nil {
 		return err
 	}
-	for key := range ks.AllSaved {
+	for key := range s.ks.AllSaved {
 		s.addKey(key)
 		if err := s.batch.write(s.format, func() {}); err != nil {
 			return err
@@ -160,6 +176,9 @@ func (s *Snapshot) Abort() {
 		close(s.quit)
 	}
 }
+
+// Aborted reports whether Abort was called. The caller must hold the lock.
+func (s *Snapshot) Aborted() bool { return s.aborted }
 
 // End ends the walk, finished or not. The caller must hold the lock.
 func (s *Snapshot) End() {

@@ -37,15 +37,19 @@ func (ks *Keyspace) BeginWalk(emit func(Saved)) *Walk {
 		return nil
 	}
 	ks.nextEpoch()
-	w := &Walk{ks: ks, emit: emit}
-	for _, db := range ks.dbs {
-		if db.table().Len() > 0 {
-			w.dbs = append(w.dbs, walkedDB{db.ID, db.table(), db.expiryTable()})
-		}
-	}
+	w := &Walk{ks: ks, emit: emit, dbs: ks.dbsWithKeys()}
 	ks.runningWalk = w
 	ks.Borrow()
 	return w
+}
+
+func (ks *Keyspace) dbsWithKeys() (dbs []walkedDB) {
+	for _, db := range ks.dbs {
+		if db.table().Len() > 0 {
+			dbs = append(dbs, walkedDB{db.ID, db.table(), db.expiryTable()})
+		}
+	}
+	return dbs
 }
 
 // nextEpoch marks every object as not emitted yet.
@@ -61,8 +65,13 @@ func (ks *Keyspace) nextEpoch() {
 }
 
 // Parts returns three numbers for each database: its ID, its number of keys and its number of keys with an expiry.
-func (w *Walk) Parts() (counts [][3]int) {
-	for _, p := range w.dbs {
+func (w *Walk) Parts() [][3]int { return countKeys(w.dbs) }
+
+// Parts returns what [Walk.Parts] would return for a walk that begins now.
+func (ks *Keyspace) Parts() [][3]int { return countKeys(ks.dbsWithKeys()) }
+
+func countKeys(dbs []walkedDB) (counts [][3]int) {
+	for _, p := range dbs {
 		counts = append(counts, [3]int{p.id, p.keys.Len(), p.expires.Len()})
 	}
 	return counts

@@ -327,6 +327,9 @@ func (s *outgoingSync) sendViaDisk(job storage.Job) error {
 	if !s.rep.Enter() {
 		return persist.ErrAborted
 	}
+	if s.snapshot.Aborted() { // possibly after the rename: the file may then be a later save, with changes of the stream
+		err = persist.ErrAborted
+	}
 	if err != nil {
 		s.rep.Disk.OnSaveEnded(s.snapshot, err)
 		s.rep.Leave()

@@ -140,6 +140,7 @@ func (disk *Disk) startAOF() error {
 		return nil
 	case disk.InExec:
 		disk.LogRoutine("AOF was enabled during a transaction. An AOF background was scheduled to start when possible.")
+		disk.AbortAOFRewrite() // it began without a log, so no increment has the changes since
 		return nil
 	case r != nil:
 		disk.LogRoutine("AOF was enabled but there is already an AOF rewriting in background. Stopping background AOF and starting a rewrite now.")
@@ -203,6 +204,8 @@ func (disk *Disk) FinishAOF(force bool) bool {
 		}
 		disk.Warnf("There is a child rewriting the AOF. Killing it!")
 		disk.AbortAOFRewrite()
+	} else if !disk.AOF.Complete() {
+		disk.runFirstRewriteLocked()
 	}
 	if disk.FlushAOF(); disk.Host.Ended() {
 		return false
@@ -210,6 +213,21 @@ func (disk *Disk) FinishAOF(force bool) bool {
 	disk.Noticef("Calling fsync() on the AOF file.")
 	disk.AOF.Finish()
 	return true
+}
+
+// runFirstRewriteLocked completes a log whose first rewrite still waits for its turn. Otherwise the next start would
+// load an outdated log, or none. A failure is only logged, because Redis doesn't even try.
+func (disk *Disk) runFirstRewriteLocked() {
+	if disk.RunningLoad() != nil || disk.Scripts.Running() {
+		return // half a data set, or half of a script's writes, must not become the log
+	}
+	base, err := disk.AOF.BeginRewrite()
+	if err != nil {
+		return
+	}
+	config := disk.snapshotConfig(persist.ForRewrite, !base.RDB, RDBFilter{})
+	err = base.Create(func(w io.Writer) error { return persist.SaveKeyspace(w, disk.Keys, config) })
+	disk.AOF.EndRewrite(base, err)
 }
 
 // AOFWriteRefusal returns the error reply to a command while the log cannot be written. Commands from our master can't be refused: instead of

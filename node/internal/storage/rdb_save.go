@@ -3,6 +3,7 @@ package storage
 import (
 	"cmp"
 	"errors"
+	"io"
 	"os"
 	"strconv"
 	"strings"
@@ -130,6 +131,9 @@ func (disk *Disk) bgsave() error {
 		if !disk.Enter() {
 			return
 		}
+		if r.Aborted() { // possibly after the rename: a later save has replaced the file then
+			err = persist.ErrAborted
+		}
 		disk.EndSnapshot(r)
 		disk.OnSaveEnded(r, err)
 		disk.Leave()
@@ -157,30 +161,34 @@ func (disk *Disk) OnSaveEnded(r *persist.Snapshot, err error) {
 }
 
 // SaveRDB writes the RDB file for SAVE, SHUTDOWN and DEBUG RELOAD. The caller holds the lock throughout, so no client is served
-// meanwhile.
+// meanwhile. A rewrite of the append-only file goes on afterwards.
 func (disk *Disk) SaveRDB() error {
 	if disk.SavesRDB() {
 		return errors.New(command.ErrSaveRunning)
 	}
-	if disk.runningSnapshot != nil { // only one snapshot can run at a time: the rewrite of the append-only file starts again later
-		disk.AbortAOFRewrite()
-		disk.AOF.Schedule()
-	}
 	disk.Stats.Saves++ // counted when it begins, as Redis does
-	r := disk.beginSnapshot(persist.ForSave, false)
 	err := disk.CheckDiskSpace()
 	if err == nil {
-		err = SaveFileAtomically(disk.Dir(), disk.Directives.String("dbfilename"), r.EncodeLocked, runWithLockHeld)
+		err = SaveFileAtomically(disk.Dir(), disk.Directives.String("dbfilename"), disk.encodeRDBLocked, runWithLockHeld)
 	}
-	disk.EndSnapshot(r)
 	if err != nil {
 		disk.Warnf("%v", err) // lastSaveOK stays as it is: writes are refused only after a failed BGSAVE
 		return err
 	}
 	disk.dirty, disk.lastSaveAt, disk.lastSaveOK = 0, disk.Now.Unix(), true
 	disk.Noticef("DB saved on disk")
-	disk.blockFor(r.Delay)
+	disk.blockFor(disk.StandInSaveTime())
 	return nil
+}
+
+// encodeRDBLocked writes the data set as an RDB file, while the caller holds the lock.
+func (disk *Disk) encodeRDBLocked(w io.Writer) error {
+	if disk.runningSnapshot != nil { // a rewrite has the only walk over the keyspace
+		return persist.SaveKeyspace(w, disk.Keys, disk.snapshotConfig(persist.ForSave, false, RDBFilter{}))
+	}
+	r := disk.beginSnapshot(persist.ForSave, false)
+	defer disk.EndSnapshot(r)
+	return r.EncodeLocked(w)
 }
 
 // Snapshot returns the snapshot that is being taken, or nil.

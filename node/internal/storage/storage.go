@@ -65,6 +65,7 @@ type Needs struct {
 	Scripts interface {
 		Libraries() *script.Functions
 		LibraryLoader(set *script.Functions) func(code string) error
+		Running() bool
 	}
 	Keyspace interface{ FlushAll() (removed int) }
 }

@@ -157,9 +157,11 @@ func TestShutdownBeforeFirstRewrite(t *testing.T) {
 	parts(n).Enter()
 	defer parts(n).Leave()
 	parts(n).Disk.AOF.Switch(true)
-	if !parts(n).Disk.FinishAOF(false) {
-		t.Error("refused while nothing is written")
+	if ok := parts(n).Disk.FinishAOF(false); !ok || !parts(n).Disk.AOF.Complete() {
+		t.Errorf("before the rewrite, FinishAOF = %v; want true, and a complete log", ok)
 	}
+	parts(n).Disk.AOF.Switch(false)
+	parts(n).Disk.AOF.Switch(true)
 	parts(n).Disk.AOFCron() // begins the rewrite
 	if parts(n).Disk.FinishAOF(false) {
 		t.Error("FinishAOF = true, want it to refuse while the data set is written")
