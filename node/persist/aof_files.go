@@ -32,6 +32,7 @@ func (a *AOF) Open(on bool) error {
 		a.manifest = m
 	}
 	if !on {
+		a.deleteHistoryFiles() // otherwise Start does, once the log has loaded
 		return nil
 	}
 	a.state = aofOn
@@ -105,6 +106,10 @@ func (a *AOF) saveManifest(m *aof.Manifest) error {
 	if err := a.saveManifestNoDirSync(m); err != nil {
 		return err
 	}
+	return a.syncDir()
+}
+
+func (a *AOF) syncDir() error {
 	if err := a.fs.SyncDir(a.path("")); err != nil {
 		return fmt.Errorf("Fail to fsync AOF directory %s: %w", a.Config.DirName, Cause(err))
 	}
@@ -184,36 +189,12 @@ func (a *AOF) openIncr(name string, flag int) (*sharedFile, error) {
 	return share(withRawWrites(f)), nil
 }
 
-// deleteHistoryFiles deletes the files that a rewrite has replaced, unless aof-disable-auto-gc keeps them.
-func (a *AOF) deleteHistoryFiles() {
-	if a.Config.KeepOld || len(a.manifest.History) == 0 {
-		return
-	}
-	m := a.manifest.Clone()
-	old := m.History
-	m.History = nil
-	if err := a.saveManifestNoDirSync(m); err != nil {
-		a.host.Warnf("%v", err)
-		return
-	}
-	for _, f := range old {
-		a.host.Noticef("Removing the history file %s in the background", f.Name)
-	}
-	dir := a.path("")
-	a.host.Go(func() {
-		if err := a.fs.SyncDir(dir); err != nil {
-			return // a power failure may bring back the old manifest, which needs these files
-		}
-		for _, f := range old {
-			_ = a.fs.Remove(filepath.Join(dir, f.Name))
-		}
-	})
-}
-
 // Configure applies changed directives.
 func (a *AOF) Configure(c AOFConfig) {
+	stopsKeeping := a.Config.KeepOld && !c.KeepOld
+	isLoading := a.state == aofOn && a.incrFile == nil
 	a.Config = c
-	if a.incrFile != nil {
+	if stopsKeeping && !isLoading {
 		a.deleteHistoryFiles()
 	}
 }

@@ -96,6 +96,9 @@ type Rewrite struct {
 	timestamp       int64 // of the annotation, in seconds; 0 for none
 }
 
+// TempBasePrefix returns how the temporary names of this process's new bases begin.
+func TempBasePrefix() string { return fmt.Sprintf("temp-rewriteaof-bg-%d.", os.Getpid()) }
+
 // fsyncEveryBytes is the number of bytes after which aof-rewrite-incremental-fsync syncs the new base.
 const fsyncEveryBytes = 4 << 20
 
@@ -108,7 +111,8 @@ func (a *AOF) BeginRewrite() (*Rewrite, error) {
 		return nil, err
 	}
 	a.count++
-	r := &Rewrite{RDB: a.Config.RDB, fs: a.fs, tempPath: filepath.Join(a.Config.Dir, fmt.Sprintf("temp-rewriteaof-bg-%d.%d.aof", os.Getpid(), a.count))}
+	name := fmt.Sprintf("%s%d.aof", TempBasePrefix(), a.count)
+	r := &Rewrite{RDB: a.Config.RDB, fs: a.fs, tempPath: filepath.Join(a.Config.Dir, name)}
 	if a.Config.Steady {
 		r.fsyncEveryBytes = fsyncEveryBytes
 	}

@@ -36,7 +36,8 @@ func TestFilesOfAKilledSaveAreRemoved(t *testing.T) {
 	}
 	dir, port := t.TempDir(), freePort(t)
 	cmd, _ := serverCommand(t, dir)
-	cmd.Args = []string{"sh", "-c", `touch temp-$$-dump.rdb.1.rdb temp-$$-other.rdb.1.rdb && exec "$0" "$@"`, cmd.Path, "--port", port, "--bind", "127.0.0.1"}
+	const script = `touch temp-$$-dump.rdb.1.rdb temp-rewriteaof-bg-$$.7.aof temp-$$-other.rdb.1.rdb && exec "$0" "$@"`
+	cmd.Args = []string{"sh", "-c", script, cmd.Path, "--port", port, "--bind", "127.0.0.1"}
 	cmd.Path = sh
 	start(t, cmd)
 	awaitPong(t, port)

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"redislab/node/files"
+	"redislab/node/persist"
 	"redislab/node/syserr"
 )
 
@@ -31,8 +32,9 @@ func tempFilePrefix(name string) string { return fmt.Sprintf("temp-%d-%s.", os.G
 // the ID is always 1, so the files would pile up.
 func (disk *Disk) RemoveStaleTempFiles() {
 	entries, _ := os.ReadDir(disk.Dir()) // an unreadable folder is reported when the node writes to it
+	rdbPrefix := tempFilePrefix(disk.Directives.String("dbfilename"))
 	for _, f := range entries {
-		if strings.HasPrefix(f.Name(), tempFilePrefix(disk.Directives.String("dbfilename"))) {
+		if strings.HasPrefix(f.Name(), rdbPrefix) || strings.HasPrefix(f.Name(), persist.TempBasePrefix()) {
 			_ = files.Remove(disk.FilePath(f.Name()))
 		}
 	}
