@@ -58,8 +58,8 @@ func Run(t *testing.T, setups Setups) {
 // Session runs steps that a test chooses as it goes. It must be used inside a synctest bubble.
 type Session struct{ world world }
 
-// NewSession returns a session without nodes. Its nodes end with the test.
-func NewSession(t testing.TB) *Session { return &Session{world{t: t}} }
+// NewSession returns a session without nodes. Its nodes end with the test. setups may be nil.
+func NewSession(t testing.TB, setups Setups) *Session { return &Session{world{t: t, setups: setups}} }
 
 // Do runs steps on a node, as in a line of a transcript, and returns their output.
 func (s *Session) Do(name, steps string) string { return s.world.server(name).runSteps("", steps) }

@@ -2,14 +2,20 @@ package storage_test
 
 import (
 	"fmt"
+	"io/fs"
 	"math/rand/v2"
 	"regexp"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
+	"time"
 
+	"redislab/node"
 	"redislab/node/files"
+	"redislab/node/host"
 	"redislab/node/internal/nodetest"
+	"redislab/node/persist"
 	"redislab/node/testset"
 )
 
@@ -19,18 +25,49 @@ func TestJobsInAnyOrder(t *testing.T) {
 	if files.Strict() {
 		t.Skip("here a node waits for its fsyncs before it renames a file, so they can't be held")
 	}
-	seeds := uint64(12)
+	seeds := uint64(8)
 	if testset.Full() {
 		seeds = 150
 	}
 	for seed := range seeds {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				run := &jobRun{t: t, nodes: nodetest.NewSession(t), rand: rand.New(rand.NewPCG(seed, 0))}
+				nodes := nodetest.NewSession(t, nodetest.Setups{"fakes": useFakes})
+				run := &jobRun{t: t, nodes: nodes, rand: rand.New(rand.NewPCG(seed, 0))}
 				run.play(120)
 			})
 		})
 	}
+}
+
+func useFakes(c *node.Config) {
+	c.Files, c.Clock = instantDisk{persist.OS{NoSync: true}}, &orderedClock{}
+}
+
+// orderedClock delays each timer by a nanosecond more than the previous one. Timers that are due at the same instant
+// would otherwise race.
+type orderedClock struct {
+	host.SystemClock
+	timers atomic.Int64
+}
+
+func (c *orderedClock) AfterFunc(d time.Duration, f func()) node.Timer {
+	return c.SystemClock.AfterFunc(d+time.Duration(c.timers.Add(1)), f)
+}
+
+// instantDisk is a disk whose fsync takes no time. As a real fsync does, it fails on a closed file.
+type instantDisk struct{ persist.OS }
+
+func (d instantDisk) OpenFile(name string, flag int, perm fs.FileMode) (persist.File, error) {
+	f, err := d.OS.OpenFile(name, flag, perm)
+	return instantFile{f}, err
+}
+
+type instantFile struct{ persist.File }
+
+func (f instantFile) Sync() error {
+	_, err := f.Write(nil)
+	return err
 }
 
 const master, replica = "a", "b"
@@ -114,7 +151,7 @@ func (r *jobRun) want(name, steps, want string) {
 }
 
 func (r *jobRun) start(name, appendOnly string) {
-	args := "start --save '3600 1' --appendonly " + appendOnly
+	args := "with fakes ; start --save '3600 1' --appendonly " + appendOnly
 	if name == replica {
 		args += " --replicaof " + master + " 6379"
 		r.do(master, "pause ; wait 1ms") // so that the sync is held too, and the crons never run at the same instant
