@@ -64,19 +64,19 @@ func (a *AOF) Finish() {
 // Close closes the current increment without writing anything, as the end of a process does.
 func (a *AOF) Close() {
 	if a.incrFile != nil {
-		_ = a.incrFile.Close()
+		a.incrFile.release()
 		a.incrFile = nil
 	}
 }
 
 // switchIncr makes next the current increment, nil for none. The former one is synced and closed in the background.
-func (a *AOF) switchIncr(next File) {
+func (a *AOF) switchIncr(next *sharedFile) {
 	if a.incrFile != nil {
 		job := &fsyncJob{} // it adds nothing to the fsyncs before it
 		if next != nil && a.hasUnsyncedBytes() {
 			job = a.beginSync()
 		}
-		a.syncInBackground(a.incrFile, job, true)
+		a.syncInBackground(a.incrFile, job)
 	}
 	a.incrFile, a.incrBytes, a.syncRequestedBytes, a.db = next, 0, 0, -1
 	if next == nil {
@@ -96,6 +96,9 @@ type Rewrite struct {
 	timestamp       int64 // of the annotation, in seconds; 0 for none
 }
 
+// TempBasePrefix returns how the temporary names of this process's new bases begin.
+func TempBasePrefix() string { return fmt.Sprintf("temp-rewriteaof-bg-%d.", os.Getpid()) }
+
 // fsyncEveryBytes is the number of bytes after which aof-rewrite-incremental-fsync syncs the new base.
 const fsyncEveryBytes = 4 << 20
 
@@ -108,7 +111,8 @@ func (a *AOF) BeginRewrite() (*Rewrite, error) {
 		return nil, err
 	}
 	a.count++
-	r := &Rewrite{RDB: a.Config.RDB, fs: a.fs, tempPath: filepath.Join(a.Config.Dir, fmt.Sprintf("temp-rewriteaof-bg-%d.%d.aof", os.Getpid(), a.count))}
+	name := fmt.Sprintf("%s%d.aof", TempBasePrefix(), a.count)
+	r := &Rewrite{RDB: a.Config.RDB, fs: a.fs, tempPath: filepath.Join(a.Config.Dir, name)}
 	if a.Config.Steady {
 		r.fsyncEveryBytes = fsyncEveryBytes
 	}
@@ -159,7 +163,7 @@ func (a *AOF) beginIncr() error {
 		}
 		a.host.Noticef("Creating AOF incr file %s on background rewrite", incr.Name)
 		if err := a.saveManifest(m); err != nil {
-			f.Close()
+			f.release()
 			return err
 		}
 		a.switchIncr(f)
