@@ -7,9 +7,11 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"redislab/lab/internal/nodeconf"
 	"redislab/lab/say"
+	"redislab/node/files"
 )
 
 // writeNodesConfs writes a nodes.conf for each node of the cluster, so that it knows the others when it starts. A node that has one from an
@@ -48,7 +50,8 @@ func (l *Lab) writeNodesConfs() error {
 		default:
 			text = d.NodesConf(n.conf(), n.Version())
 		}
-		if err := os.WriteFile(filepath.Join(n.dir, nodeconf.NodesConfName), []byte(text), 0o644); err != nil {
+		path, opts := filepath.Join(n.dir, nodeconf.NodesConfName), files.ReplaceOptions{NoSync: !l.KeepsDir()}
+		if err := files.Replace(path, strings.NewReader(text), opts); err != nil {
 			return say.Errorf("node %s: introducing it to the cluster: %w", "%s：写入集群信息：%w", n.spec.ID, err)
 		}
 	}

@@ -1,10 +1,10 @@
 package members
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 
@@ -94,19 +94,7 @@ func (f recordFile) write(dir string) error {
 	if err != nil {
 		return err
 	}
-	temp, err := os.CreateTemp(dir, "."+FileName)
-	if err != nil {
-		return err
-	}
-	_, err = temp.Write(append(data, '\n'))
-	err = errors.Join(err, temp.Sync(), temp.Close(), os.Chmod(temp.Name(), 0o644))
-	if err == nil {
-		err = files.Rename(temp.Name(), filepath.Join(dir, FileName))
-	}
-	if err != nil {
-		return errors.Join(err, files.Remove(temp.Name()))
-	}
-	return files.SyncDir(dir)
+	return files.Replace(filepath.Join(dir, FileName), bytes.NewReader(append(data, '\n')), files.ReplaceOptions{})
 }
 
 // planFor returns the members with the settings of the nodes that a start asks for.
