@@ -104,11 +104,11 @@ func (f Folder) listing() (map[string]fileKind, error) {
 	return kinds, nil
 }
 
-// copyTo copies the files of a listing. mayLink means that only a server will write the originals.
-func (f Folder) copyTo(target Folder, listing map[string]fileKind, mayLink bool) error {
+// copyTo links or copies the files of a listing.
+func (f Folder) copyTo(target Folder, listing map[string]fileKind) error {
 	for name, kind := range listing {
 		from, to := f.join(name), target.join(name)
-		if mayLink && kind == snapshot && linkFile(from, to) == nil {
+		if kind == snapshot && linkFile(from, to) == nil {
 			continue
 		}
 		if err := copyFile(from, to); err != nil {

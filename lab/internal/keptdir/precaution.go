@@ -44,7 +44,7 @@ func (f Folder) copyWhileInUse(target Folder) (err error) {
 		var listing map[string]fileKind
 		if listing, err = f.listing(); err == nil {
 			delete(listing, noteName) // it is about an earlier end
-			err = f.copyTo(target, listing, true)
+			err = f.copyTo(target, listing)
 		}
 		if !errors.Is(err, fs.ErrNotExist) {
 			break

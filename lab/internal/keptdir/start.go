@@ -116,7 +116,7 @@ func (n Node) copyInto(backup string, listing map[string]fileKind) error {
 	if listing == nil && exists(n.join(noteName)) {
 		listing = map[string]fileKind{noteName: description}
 	}
-	if err := n.copyTo(target, listing, !n.IgnoresFiles); err != nil {
+	if err := n.copyTo(target, listing); err != nil {
 		return err
 	}
 	if listing == nil || !n.WasWritable {
