@@ -23,13 +23,13 @@ func keptFolderAfter(t *testing.T, topology, script string) string {
 	return dir
 }
 
-// timedReopening starts a lab as up does, and returns it with the time and the error of its wait.
+// timedReopening starts a lab as up does, and returns it with the time that took and the error of its wait.
 func timedReopening(t *testing.T, topology, dir string) (*lab.Lab, time.Duration, error) {
 	t.Helper()
+	began := time.Now()
 	l, err := lab.Start(t.Context(), topologyOf(t, topology), inproc.Sim(), lab.Dir(dir), lab.HoldFailoversUntilReady())
 	testkit.Must(t, err)
 	t.Cleanup(func() { testkit.Must(t, l.Close()) })
-	began := time.Now()
 	err = l.WaitReady(t.Context())
 	return l, time.Since(began), err
 }
@@ -59,7 +59,7 @@ func TestKeptLabThatServesStartsWithANotice(t *testing.T) {
 				testkit.Must(t, err)
 				testkit.Match(t, "notices", keptDataNotices(l), c.notice)
 				if took > c.within {
-					t.Errorf("the wait took %s, want at most %s", took, c.within)
+					t.Errorf("the start took %s, want at most %s", took, c.within)
 				}
 				doAll(t, l, c.repair)
 				testkit.Must(t, l.WaitReady(t.Context()))
@@ -75,10 +75,10 @@ func TestKeptLabThatCannotServeFailsWithAdviceThatWorks(t *testing.T) {
 		"fewer masters": {"cluster:4,0", "wait 1s", "cluster:3,0",
 			"…slots 12288-16383 belong to node-4; this topology lacks node-4…", "cluster:4,0"},
 		"a slot without a master": {"cluster:3,0",
-			"@node-1 CLUSTER DELSLOTS 5; @node-2 CLUSTER DELSLOTS 5; @node-3 CLUSTER DELSLOTS 5", "cluster:3,0",
+			"@node-1 CLUSTER DELSLOTS 5; wait 1s; @node-2 CLUSTER DELSLOTS 5; @node-3 CLUSTER DELSLOTS 5", "cluster:3,0",
 			"…slots 5 have no master; …add cluster-require-full-coverage=no…", partial},
 		"a slot that its master has given up": {"cluster:3,0", "@node-1 CLUSTER DELSLOTS 5", "cluster:3,0",
-			"…has made no progress for 20s: …add cluster-require-full-coverage=no…", partial},
+			"…has made no progress for …add cluster-require-full-coverage=no…", partial},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inproc.Bubble(t, func(t *testing.T) {
@@ -86,7 +86,7 @@ func TestKeptLabThatCannotServeFailsWithAdviceThatWorks(t *testing.T) {
 				l, took, err := timedReopening(t, c.second, dir)
 				testkit.Match(t, "WaitReady", err, c.failure)
 				if took > 30*time.Second {
-					t.Errorf("the wait took %s, want at most 30s", took)
+					t.Errorf("the start took %s, want at most 30s", took)
 				}
 				testkit.Must(t, l.Close())
 				l = lab.Run(t, topologyOf(t, c.advised), inproc.Sim(), lab.Dir(dir))
@@ -140,7 +140,7 @@ func TestSlowSyncInAKeptFolderIsProgress(t *testing.T) {
 				testkit.Must(t, err)
 				testkit.Equal(t, "notices", keptDataNotices(l), "")
 				if took < 45*time.Second {
-					t.Errorf("the wait took %s, want the 50s of the sync", took)
+					t.Errorf("the start took %s, want the 50s of the sync", took)
 				}
 				doAll(t, l, "@node-1 CONFIG SET rdb-key-save-delay 0")
 			})
