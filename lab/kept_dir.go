@@ -73,9 +73,6 @@ func reviewKeptData(ctx context.Context, l *Lab) error {
 	if l.starting.keptData == nil {
 		return nil
 	}
-	if slices.ContainsFunc(l.Nodes(), func(n *Node) bool { return n.spec.Setting("maxmemory") != "" }) {
-		l.waitReplicasOnline(ctx, replicaAttachTimeout) // their backlog may make a master evict keys
-	}
 	v, err := awaitSettledRoles(ctx, l)
 	if err != nil {
 		return err

@@ -118,6 +118,19 @@ func TestStartKeepsWhatTheMastersLack(t *testing.T) {
 			{topology: "cluster:3,1" + aof, script: write + "; open-slot 866 node-2; move-keys 866 1; wait 2s"},
 			{topology: "cluster:3,1" + aof, notice: "the lab serves clients, but isn't fully ready…"},
 		}, ""},
+		"a replica that is ahead": {[]keptRun{
+			{topology: "one-to-many:2", script: write}, {topology: "one-to-many:2", script: change + "; kill node-1"},
+			{topology: "one-to-many:2", notice: "…the master starts with that data"},
+		}, ""},
+		"a replica that is ahead, but lacks keys": {[]keptRun{
+			{topology: "one-to-many:2", script: "@node-1 SET j v; wait 1s; @node-1 EVAL " +
+				`"redis.set_repl(redis.REPL_NONE) return redis.call('set', 'k', 1)" 0; @node-1 SAVE; ` +
+				change + "; kill node-1"},
+			{topology: "one-to-many:2", notice: "…the master starts with that data\n" + lacks + `dump.rdb (missing: "k")…`},
+		}, "before-start"},
+		"a snapshot with a temporary name": {[]keptRun{
+			{topology: "single dbfilename=temp-1.rdb", script: write}, {topology: "single", notice: lacks + "temp-1.rdb (…"},
+		}, "before-start"},
 		"a library at a replica": {[]keptRun{
 			{topology: "one-to-one", script: "@node-1 " + loadLibrary + "; wait 1s; kill node-1"},
 			{topology: "one-to-one", notice: "…the master starts with that data", script: "@node-1 FCALL hi 0"},

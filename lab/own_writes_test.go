@@ -35,12 +35,13 @@ func TestRemoveNodeKeepsAReplicasOwnWrites(t *testing.T) {
 		isKept   = "remove-node node-2 = is kept in"
 	)
 	for name, c := range map[string]struct{ settings, script string }{
-		"stopped":          {"", own + "stop node-2; " + later + "remove-node node-2 ! last copy"},
-		"read-only again":  {"", own + readOnly + later + "stop node-2; " + later + "@node-1 SET more 1; " + isKept},
-		"killed":           {"", own + "> SAVE; kill node-2; " + later + isKept},
-		"a changed value":  {`save=""`, writable + "> SET k precious; " + readOnly + isKept},
-		"a library":        {"", writable + "> FUNCTION LOAD; " + readOnly + isKept},
-		"a saved library":  {"", "@node-1 FLUSHALL; wait 1s; " + writable + "> FUNCTION LOAD; stop node-2; " + isKept},
+		"stopped":         {"", own + "stop node-2; " + later + "remove-node node-2 ! last copy"},
+		"read-only again": {"", own + readOnly + later + "stop node-2; " + later + "@node-1 SET more 1; " + isKept},
+		"killed":          {"", own + "> SAVE; kill node-2; " + later + isKept},
+		"a changed value": {`save=""`, writable + "> SET k precious; " + readOnly + isKept},
+		"a library":       {"", writable + "> FUNCTION LOAD; " + readOnly + isKept},
+		"a saved library": {"", "@node-1 FLUSHALL; wait 1s; " + writable + "> FUNCTION LOAD; stop node-2; " +
+			"remove-node node-2 ! last copy"},
 		"reset statistics": {"", writable + "> SET k precious; " + readOnly + "> CONFIG RESETSTAT; " + isKept},
 		"restarted":        {"", writable + "> SET k precious; " + readOnly + "restart node-2; wait 2s; " + isKept},
 		"cut off":          {"appendonly=yes", own + readOnly + "isolate node-2; " + later + isKept},

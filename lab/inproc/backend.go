@@ -36,7 +36,7 @@ type Backend struct {
 	keyTimeOffset   atomic.Int64 // how much older the keys are than the clock says
 
 	mu       sync.Mutex
-	launches launchHistory
+	launches *launchHistory // nil until the first launch
 }
 
 // Option adjusts a backend.

@@ -19,11 +19,14 @@ type launchHistory struct {
 // nodeSeed returns a seed that is different for every node and each of its lives. That includes its lives in earlier
 // labs with the same folder: a replication ID that it drew again would join two unrelated histories.
 func (b *Backend) nodeSeed(spec lab.LaunchSpec) uint64 {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.launches == nil {
+		b.launches = &launchHistory{pastLogLines: map[string]int{}}
+	}
 	if b.seed == 0 {
 		return 0 // the node draws one itself
 	}
-	b.mu.Lock()
-	defer b.mu.Unlock()
 	pastLines := b.launches.add(spec)
 	h := fnv.New64a()
 	h.Write(fmt.Appendf(nil, "%d %d %s", b.seed, b.launches.count, spec.ID))
@@ -35,9 +38,6 @@ func (b *Backend) nodeSeed(spec lab.LaunchSpec) uint64 {
 
 func (h *launchHistory) add(spec lab.LaunchSpec) (pastLogLines int) {
 	h.count++
-	if h.pastLogLines == nil {
-		h.pastLogLines = map[string]int{}
-	}
 	if _, ok := h.pastLogLines[spec.ID]; !ok {
 		log, _ := os.ReadFile(spec.LogFile) // a new node has none
 		h.pastLogLines[spec.ID] = bytes.Count(log, []byte("\n"))

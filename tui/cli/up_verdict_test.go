@@ -103,7 +103,7 @@ func TestUpSaysWhatBefallsKeptData(t *testing.T) {
 		status       int
 	}{
 		{writeAndKillMaster, "", exitOK},
-		{"redislab ctl @master get order:1", filepath.Join("kept", "before-start") + "\ntea\n", exitOK},
+		{"redislab ctl @master get order:1", "the master starts with that data\ntea\n", exitOK},
 		{"redislab ctl fill-disk node-1", "node-1 couldn't save its data", exitFailed},
 		{"redislab ctl fill-disk node-2; exit 7", "node-2 couldn't save its data", 7},
 	} {

@@ -29,16 +29,18 @@ const manifestSuffix = ".manifest"
 // kindOf goes by a file's content too, since the settings may have named it anything.
 func (f Folder) kindOf(name string) (fileKind, error) {
 	base, ext := path.Base(name), path.Ext(name)
-	switch {
-	case strings.HasPrefix(base, "temp-") && ext != ".incr" && name != f.Snapshot:
-		return leftOut, nil // half a snapshot; only the increment of a first append-only file has writes of its own
-	case ext == ".aof" || base == f.AOFPrefix:
+	if ext == ".aof" || base == f.AOFPrefix {
+		if strings.HasPrefix(base, "temp-rewriteaof-") { // the files that it would replace have its data
+			return leftOut, nil
+		}
 		return appendedTo, nil
 	}
 	head, err := readHead(f.join(name))
 	switch {
 	case rdb.HasSignature(head) || ext == ".rdb" || name == f.Snapshot:
 		return snapshot, err
+	case isTemporary(name) && ext != ".incr": // the increment of a first append-only file has writes of its own
+		return leftOut, nil
 	case ext == ".conf" || ext == manifestSuffix || name == noteName:
 		return description, err
 	case ext == ".incr" || strings.HasPrefix(string(head), "*"):
@@ -48,6 +50,9 @@ func (f Folder) kindOf(name string) (fileKind, error) {
 	}
 	return leftOut, err
 }
+
+// isTemporary reports whether a name is like those of the files that a server has yet to finish.
+func isTemporary(name string) bool { return strings.HasPrefix(path.Base(name), "temp-") }
 
 func readHead(path string) ([]byte, error) {
 	file, err := os.Open(path)

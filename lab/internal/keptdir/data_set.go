@@ -66,7 +66,7 @@ func (s *dataSet) remove() (err error) {
 	}
 	if s.manifest != "" {
 		err = errors.Join(err, files.Remove(s.folder.join(s.manifest)))
-		_ = os.Remove(s.folder.join(s.title())) // unless it has other files
+		_ = files.Remove(s.folder.join(s.title())) // unless it has other files
 	}
 	return err
 }
@@ -111,7 +111,10 @@ func (f Folder) dataSets(n note) (sets []*dataSet, err error) {
 		if err != nil {
 			return nil, err
 		}
-		sets = append(sets, &dataSet{Stored: stored, folder: f})
+		isHalfSaved := listing[name] == snapshot && isTemporary(name) && stored.Keys < 0
+		if !isHalfSaved {
+			sets = append(sets, &dataSet{Stored: stored, folder: f})
+		}
 	}
 	for _, s := range sets {
 		s.learnFrom(n)

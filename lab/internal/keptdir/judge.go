@@ -25,21 +25,31 @@ type doubt struct {
 // judge finds out which data sets the masters have. It reads contents only where positions and counts leave a doubt.
 type judge struct {
 	Served
-	histories []holdings.Copy // of the masters that were running already
-	emptied   []holdings.Copy // see backup.emptied
+	histories []holdings.Copy // of the masters that have lost nothing of their own data
+	emptied   []holdings.Copy // of the masters that had no keys at their end
 	served    []*dataSet
 }
 
-// newJudge takes the set that each node has just loaded, by the node's ID; nil for a node that has started empty.
-func newJudge(s Served, loaded map[string]*dataSet) *judge {
+// load is the set that a node starts with.
+type load struct {
+	set       *dataSet // nil if it starts empty
+	isDonated bool
+}
+
+// newJudge takes what each node has just loaded, by the node's ID. Other masters were running already.
+func newJudge(s Served, loads map[string]load) *judge {
 	j := &judge{Served: s}
 	for _, m := range s.Masters {
-		set, hasStarted := loaded[m.id]
-		switch {
-		case !hasStarted:
+		loaded, hasStarted := loads[m.id]
+		if !hasStarted {
 			j.histories = append(j.histories, m.memory)
-		case set != nil && m.stillHas(set, s.Now()):
-			j.served = append(j.served, set)
+		}
+		if loaded.set == nil || !m.stillHas(loaded.set, s.Now()) {
+			continue
+		}
+		j.served = append(j.served, loaded.set)
+		if !loaded.isDonated {
+			j.histories = append(j.histories, loaded.set.Copy)
 		}
 	}
 	return j
@@ -94,8 +104,7 @@ func (j *judge) isServed(s *dataSet) bool { return slices.Contains(j.served, s) 
 
 // isImplied reports whether a set has nothing beyond what is known to be served.
 func (j *judge) isImplied(n *nodeCopy, s *dataSet) bool {
-	histories := slices.Concat(j.histories, lists.Map(j.served, func(o *dataSet) holdings.Copy { return o.Copy }))
-	if s.hasNoData() || includeByHistory(histories, s) {
+	if s.hasNoData() || includeByHistory(j.histories, s) {
 		return true
 	}
 	isMemoryServed := slices.ContainsFunc(n.sets, func(o *dataSet) bool { return o.isMemory && j.isServed(o) })
@@ -119,5 +128,10 @@ func (j *judge) compare(s *dataSet) doubt {
 		maps.DeleteFunc(wanted, func(key holdings.Key, _ holdings.Summary) bool { return !key.IsLibrary() })
 	}
 	gap, err := holdings.Compare(wanted, lists.Map(j.Masters, Master.contents), j.Now)
+	// Any later set that is served explains other values. It doesn't explain missing keys, since it may come from a
+	// replica that has evicted them, or has never got them.
+	if includeByHistory(lists.Map(j.served, func(o *dataSet) holdings.Copy { return o.Copy }), s) {
+		gap.Different, gap.Unknown = nil, nil
+	}
 	return doubt{gap, err}
 }

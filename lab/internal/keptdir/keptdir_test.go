@@ -128,6 +128,16 @@ func TestOnlySnapshotsAreLinkedAndNoKeptFileIs(t *testing.T) {
 	testkit.Equal(t, "the kept base is linked", isLinked("appendonlydir/b.rdb"), false)
 }
 
+func TestHalfASnapshotIsNoData(t *testing.T) {
+	dir, nodes := masterAndReplica(t, nil, nil)
+	whole := testkit.Snapshot{Keys: "k j"}.String()
+	write(t, &nodes[0], "temp-7.rdb", whole[:len(whole)-12])
+	start, _, err := SetAside(dir, nodes)
+	if start != nil || err != nil || exists(filepath.Join(dir, beforeStart)) {
+		t.Errorf("SetAside = %v, %v; want nothing, and no copy", start, err)
+	}
+}
+
 func TestFailedCopyLeavesNothing(t *testing.T) {
 	dir, errFull := t.TempDir(), errors.New("no space left on device")
 	_, err := makeBackup(dir, beforeStart, func(string) error { return errFull })

@@ -107,8 +107,8 @@ func (m Master) ownsSlotsOf(s *dataSet, now time.Time) bool {
 	})
 }
 
-// Unsettled returns the reasons why it is too early to ask the masters: a node of a cluster deletes the keys of the
-// slots that it loses, and shows no keys until the cluster is up.
+// Unsettled returns the reasons why it is too early to ask the masters. A node of a cluster deletes the keys of the
+// slots that it loses, and shows no keys until the cluster is up. A replica's backlog may make its master evict keys.
 func Unsettled(v view.View) (reasons []say.Text) {
 	for _, n := range v.Nodes {
 		switch {
@@ -126,5 +126,5 @@ func Unsettled(v view.View) (reasons []say.Text) {
 			return append(reasons, say.Textf("the nodes disagree on slot %d", "节点对槽 %d 的归属看法不一致", o.First))
 		}
 	}
-	return reasons
+	return append(reasons, view.Unmet(v.WithoutOutsiders().ReplicaReadiness())...)
 }

@@ -13,13 +13,13 @@ import (
 // dies before the copy is dropped or kept, the next start reviews it.
 type Precaution struct {
 	backup *backup
-	loaded map[string]*dataSet
+	loaded map[string]load
 }
 
 // BeforeRepair lets copyData fill a new subfolder of dir.
 func BeforeRepair(dir string, copyData func(path string) error) (*Precaution, error) {
 	b, err := makeBackup(dir, beforeRepair, copyData)
-	return &Precaution{b, map[string]*dataSet{}}, err
+	return &Precaution{b, map[string]load{}}, err
 }
 
 // BeforeRemoval copies the data files of some nodes, by their IDs, to a new subfolder of dir. The nodes may be running.
@@ -58,7 +58,7 @@ func (p *Precaution) Path() string { return p.backup.path }
 
 // NoteRestart says that a repair starts a node which had ended, with this layout.
 func (p *Precaution) NoteRestart(id string, layout holdings.Layout) {
-	p.loaded[id] = p.backup.loadedBy(id, layout)
+	p.loaded[id] = load{set: p.backup.loadedBy(id, layout)}
 }
 
 // IsServed reports whether the masters are known to have all data of the copy.

@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"slices"
 
+	"redislab/lab/internal/holdings"
+	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 	"redislab/node/files"
 	"redislab/node/version"
@@ -25,7 +27,7 @@ type Start struct {
 	own      *backup   // nil if the nodes have no data
 	leftOver []*backup // by earlier labs that ended before their review
 	kept     []string  // the backups that were announced
-	loaded   map[string]*dataSet
+	loaded   map[string]load
 	served   map[string][]Stamp
 
 	replacesLeftOver bool // own has the same files as such a backup had
@@ -34,7 +36,7 @@ type Start struct {
 // SetAside copies the nodes' data files to a new subfolder of dir. Then, if a replica has all the writes of its master
 // and more, the master gets that replica's data, and a notice says so. It returns nil if there is no data.
 func SetAside(dir string, nodes []Node) (*Start, []Notice, error) {
-	s := &Start{loaded: map[string]*dataSet{}, served: map[string][]Stamp{}}
+	s := &Start{loaded: map[string]load{}, served: map[string][]Stamp{}}
 	err := s.findEarlier(dir, nodes)
 	if err == nil {
 		err = s.copyFiles(dir, nodes)
@@ -135,8 +137,9 @@ func (s *Start) donate(nodes []Node) (notices []Notice, err error) {
 	var starters []*starter
 	for _, n := range nodes {
 		if !n.IgnoresFiles {
-			s.loaded[n.ID] = s.own.loadedBy(n.ID, n.Layout)
-			starters = append(starters, &starter{n, s.loaded[n.ID]})
+			set := s.own.loadedBy(n.ID, n.Layout)
+			s.loaded[n.ID] = load{set: set}
+			starters = append(starters, &starter{n, set})
 		}
 	}
 	for _, d := range findDonations(starters, s.own.emptied()) {
@@ -144,7 +147,7 @@ func (s *Start) donate(nodes []Node) (notices []Notice, err error) {
 			return notices, say.Errorf("giving %s the data of %s: %w", "让 %s 改用 %s 的数据：%w",
 				d.master.ID, d.replica.ID, err)
 		}
-		s.loaded[d.master.ID] = d.replica.data
+		s.loaded[d.master.ID] = load{set: d.replica.data, isDonated: true}
 		notices = append(notices, describeDonation(d))
 	}
 	return notices, nil
@@ -157,13 +160,13 @@ func (s *Start) Review(ctx context.Context, now Served) (notices []Notice, err e
 	doubts := map[*backup]map[*dataSet]doubt{}
 	all := s.leftOver
 	if s.own != nil {
-		j.emptied = s.own.emptied()
+		j.emptied = lists.Filter(s.own.emptied(), func(c holdings.Copy) bool { return c.IsCurrent })
 		doubts[s.own] = j.doubts(s.own, s.isKept)
 		s.noteServed(j)
 		all = append(slices.Clip(all), s.own)
 	}
 	for _, b := range s.leftOver {
-		// No history counts, since the start that left it may have removed keys.
+		// The masters' histories don't count, since the start that left it may have removed keys.
 		earlier := &judge{Served: now, served: s.unchangedAndServed(b, j)}
 		doubts[b] = earlier.doubts(b, s.isKept)
 	}
