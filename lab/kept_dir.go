@@ -87,6 +87,9 @@ func reviewKeptData(ctx context.Context, l *Lab) error {
 	}
 	notices, err := l.starting.keptData.Review(ctx, served)
 	publishKeptData(l, notices)
+	if err == nil && !l.starting.untilReady {
+		l.starting.keptData.Confirm()
+	}
 	return err
 }
 

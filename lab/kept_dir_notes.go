@@ -29,7 +29,10 @@ func askLastWords(n *Node) lastWords {
 func (w lastWords) cantAppend() bool { return w["aof_last_write_status"] == "err" }
 
 // hasWholeAOF reports whether the node's append-only file has all its memory, or will have that after a clean end.
-func (w lastWords) hasWholeAOF() bool { return w["aof_enabled"] == "1" && !w.cantAppend() }
+// A rewrite that is only scheduled may be the first one, and Redis ends without it.
+func (w lastWords) hasWholeAOF() bool {
+	return w["aof_enabled"] == "1" && w["aof_rewrite_scheduled"] == "0" && !w.cantAppend()
+}
 
 // farewell is what the lab has seen of a node's end. The zero value is for a node that had ended already.
 type farewell struct {

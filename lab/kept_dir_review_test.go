@@ -11,6 +11,8 @@ import (
 	"redislab/lab/inproc"
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/testkit"
+	"redislab/lab/proc"
+	"redislab/node/testset"
 )
 
 // keptRun is one lab in a kept folder.
@@ -184,7 +186,7 @@ func TestNextStartNamesTheCopyOfAFailedOne(t *testing.T) {
 	for settings, want := range map[string]struct{ notice, backups string }{
 		"":               {leftOver + "; nothing is missing, …", ""},
 		`save=""`:        {leftOver + "; nothing is missing, …", ""},
-		"appendonly=yes": {leftOver + "\nnode-1 had data that the masters lack, in dump.rdb (missing: \"k\")…", "before-start"},
+		"appendonly=yes": {leftOver + "\nnode-1 had data that the masters lack, …(missing: \"k\")…", "before-start"},
 	} {
 		inproc.Bubble(t, func(t *testing.T) {
 			dir := keptRun{topology: "one-to-one", script: "kill node-2; @node-1 SET k v"}.play(t, t.TempDir())
@@ -198,6 +200,19 @@ func TestNextStartNamesTheCopyOfAFailedOne(t *testing.T) {
 			testkit.Equal(t, "the copies", backupsIn(t, dir), want.backups)
 		})
 	}
+}
+
+func TestCopyIsNamedAgainUntilAStartIsComplete(t *testing.T) {
+	inproc.Bubble(t, func(t *testing.T) {
+		const topology = "single appendonly=yes"
+		dir := keptRun{topology: "single", script: "@node-1 SET k v"}.play(t, t.TempDir())
+		l, err := lab.Start(t.Context(), topologyOf(t, topology), inproc.Sim(), lab.Dir(dir), lab.HoldFailoversUntilReady())
+		testkit.Must(t, err)
+		testkit.Must(t, l.Close())
+		keptRun{topology: topology, notice: `an earlier lab …node-1 had data …(missing: "k")…`}.play(t, dir)
+		keptRun{topology: topology}.play(t, dir)
+		testkit.Equal(t, "the copies", backupsIn(t, dir), "before-start")
+	})
 }
 
 func TestHistoryDoesNotExcuseAReplicaThatWasWritable(t *testing.T) {
@@ -227,4 +242,25 @@ func TestMomentDoesNotSilentlyReplaceKeptData(t *testing.T) {
 		l := lab.Run(t, lab.Single(), inproc.Sim(), lab.Dir(dir), lab.From(m))
 		testkit.Match(t, "the notice", keptDataNotices(l), `node-1 had data …(missing: "k")…`)
 	})
+}
+
+// Redis ends without the first rewrite of its append-only file, if that still waits for a save.
+func TestRealRedisLeavesAnOutdatedAOF(t *testing.T) {
+	testset.All.Only(t)
+	testset.Peer(t, "redis-server")
+	dir := t.TempDir()
+	open := func() *lab.Lab {
+		b, err := proc.Redis()
+		testkit.Must(t, err)
+		return lab.Run(t, topologyOf(t, "single appendonly=yes"), b, lab.Dir(dir))
+	}
+	l := open()
+	for _, command := range []string{
+		"SET k old", "CONFIG SET appendonly no", "SET k new", "CONFIG SET rdb-key-save-delay 600000000", "BGSAVE",
+		"CONFIG SET rdb-key-save-delay 0", "CONFIG SET appendonly yes",
+	} {
+		doAll(t, l, "@node-1 "+command)
+	}
+	testkit.Must(t, l.Close())
+	testkit.Match(t, "the notice", keptDataNotices(open()), `node-1 had data …dump.rdb (with another value: "k")…`)
 }

@@ -41,12 +41,13 @@ func (n *Node) giveAndSaveShares(ctx context.Context, v View, shares []members.S
 	if !hasSlots {
 		return nil
 	}
-	return n.giveSharesWithCopy(ctx, shares, n.foldersOfShard(v))
+	return n.giveSharesWithCopy(ctx, v, shares)
 }
 
 // giveSharesWithCopy sets files aside until each taker has saved its share. The keys exist only in memory for a while:
 // the node may save at any time, and with its last slot it and its replicas begin to copy another master.
-func (n *Node) giveSharesWithCopy(ctx context.Context, shares []members.Share, folders map[string]keptdir.Folder) error {
+func (n *Node) giveSharesWithCopy(ctx context.Context, v View, shares []members.Share) error {
+	folders := n.foldersOfShard(v)
 	aside, err := keptdir.BeforeRemoval(n.lab.dir, folders)
 	if err != nil {
 		return err

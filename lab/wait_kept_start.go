@@ -37,6 +37,7 @@ func completeKeptStart(ctx context.Context, l *Lab) error {
 	if err := completeStart(ctx, l, k.wait, k.release); err != nil {
 		return err
 	}
+	l.starting.keptData.Confirm()
 	for _, id := range k.outsiders {
 		announceOutsider(l, id)
 	}

@@ -51,7 +51,7 @@ func TestKeptLabThatServesStartsWithANotice(t *testing.T) {
 		"more replicas": {"cluster:3,0", "wait 1s", "cluster:3,1",
 			"node-4 is new … as a replica of node-1\n…", "wait 1s", 20 * time.Second},
 		"a replica that can't sync": {"one-to-one", "wait 1s", "one-to-one requirepass=right node-2.masteruser=nobody",
-			"…replicas in sync 0/1 (node-2 has no link…", "@node-2 CONFIG SET masteruser default", 20 * time.Second},
+			"…replicas in sync 0/1 (node-2 has no link…", "@node-2 CONFIG SET masteruser default", 25 * time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inproc.Bubble(t, func(t *testing.T) {

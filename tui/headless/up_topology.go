@@ -71,13 +71,17 @@ func StartTopology(ctx context.Context, progress io.Writer, t lab.Topology, b la
 	defer func() { stop() }()
 	l, err := lab.Start(ctx, t, b, append(opts, starting.Store, lab.HoldFailoversUntilReady())...)
 	notices, lastSeen := keptDataNotices(starting.Load(), 0, lang)
+	var unsaid error
 	if notices != "" { // also if the start fails
 		stop()
-		_, _ = io.WriteString(progress, notices) // the events have them too
+		_, unsaid = io.WriteString(progress, notices)
 		stop = StartProgress(progress, status)
 	}
 	if err != nil {
 		return nil, StartError(ctx, ports.WithPortAdvice(err))
+	}
+	if unsaid != nil { // a start that isn't completed leaves its notices to the next one
+		return nil, errors.Join(unsaid, l.Close())
 	}
 	err = l.WaitReady(ctx)
 	stop()

@@ -179,8 +179,10 @@ func (b *backup) keep() error {
 	if err := b.detach(); err != nil {
 		return err
 	}
-	return files.Remove(filepath.Join(b.path, uncheckedName))
+	return b.markAnnounced()
 }
+
+func (b *backup) markAnnounced() error { return files.Remove(filepath.Join(b.path, uncheckedName)) }
 
 // drop deletes the mark last, so that the next start finishes the job after a kill.
 func (b *backup) drop() error {

@@ -5,6 +5,7 @@
 //	err := locks.Acquire(nodeFolder)
 //	start, err := keptdir.SetAside(dir, nodes) // before any node starts
 //	notices, err := start.Review(masters)      // when the roles have settled
+//	start.Confirm()                            // when the user has got the notices
 //	folder.WriteNote(ending)                   // after the node has ended
 package keptdir
 

@@ -30,7 +30,8 @@ type Start struct {
 	loaded   map[string]load
 	served   map[string][]Stamp
 
-	replacesLeftOver bool // own has the same files as such a backup had
+	unconfirmed      []*backup // that Review has kept
+	replacesLeftOver bool      // own has the same files as such a backup had
 }
 
 // SetAside copies the nodes' data files to a new subfolder of dir. Then, if a replica has all the writes of its master
@@ -234,8 +235,18 @@ func (s *Start) conclude(b *backup, doubts map[*dataSet]doubt) (notices []Notice
 	if !isNeeded {
 		return notices, b.drop()
 	}
-	s.kept = append(s.kept, b.path)
-	return notices, b.keep()
+	s.kept, s.unconfirmed = append(s.kept, b.path), append(s.unconfirmed, b)
+	return notices, b.detach()
+}
+
+// Confirm notes that the user has got the notices of Review. Until then, the next start would name the copies again.
+func (s *Start) Confirm() {
+	if s == nil {
+		return
+	}
+	for _, b := range s.unconfirmed {
+		_ = b.markAnnounced() // otherwise it is only named twice
+	}
 }
 
 func (n *nodeCopy) keepOnly(needed []*dataSet) error {
