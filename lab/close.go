@@ -40,7 +40,7 @@ func (l *Lab) Close() error {
 	l.cancel()
 	errs := []error{slips, unrecorded}
 	if l.KeepsDir() {
-		beginLastSaves(nodes)
+		beginLastSaves(l.lastView(), nodes)
 	}
 	isPaused := func(n *Node) bool { return n.State() == StatePaused }
 	if l.KeepsDir() && (len(l.Faults()) > 0 || slices.ContainsFunc(nodes, isPaused)) {

@@ -92,13 +92,14 @@ func leaveNote(n *Node, f farewell) {
 }
 
 // beginLastSaves notes what the lab's own commands at the end would hide, and what the nodes that have ended had.
-func beginLastSaves(nodes []*Node) {
+// It asks no master, since a new command takes memory, and may make that node evict keys.
+func beginLastSaves(v View, nodes []*Node) {
 	for _, n := range nodes {
 		switch {
 		case n.spec.Sentinel || n.instance() == nil:
 		case !n.isRunning():
 			leaveNote(n, farewell{})
-		case n.State() == StateUp && !n.spec.Cluster:
+		case n.State() == StateUp && !n.spec.Cluster && v.Node(n.ID()).Role != Master:
 			n.writeAccess.Ended(askWriteAccess(context.Background(), n))
 		}
 	}
