@@ -81,9 +81,7 @@ func reviewKeptData(ctx context.Context, l *Lab) error {
 	for _, n := range l.Nodes() {
 		conn := n.readerConn()
 		defer conn.Close()
-		if m, ok := keptdir.AskMaster(ctx, v, n.ID(), conn.Do); ok {
-			served.Masters = append(served.Masters, m)
-		}
+		served.Ask(ctx, v, n.ID(), conn.Do)
 	}
 	notices, err := l.starting.keptData.Review(ctx, served)
 	publishKeptData(l, notices)

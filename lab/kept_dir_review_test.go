@@ -130,6 +130,12 @@ func TestStartKeepsWhatTheMastersLack(t *testing.T) {
 				change + "; kill node-1"},
 			{topology: "one-to-many:2", notice: "…the master starts with that data\n" + lacks + `dump.rdb (missing: "k")…`},
 		}, "before-start"},
+		"a former replica that lacks keys": {[]keptRun{
+			{topology: "one-to-one", script: "@node-1 SET j v; @node-1 EVAL " +
+				`"redis.set_repl(redis.REPL_NONE) return redis.call('set', 'k', 1)" 0; @node-1 SAVE; ` +
+				change + "; kill node-1"},
+			{topology: "node node-2 master\nnode node-1 replica-of=node-2", notice: lacks + `dump.rdb (missing: "k")…`},
+		}, "before-start"},
 		"a snapshot with a temporary name": {[]keptRun{
 			{topology: "single dbfilename=temp-1.rdb", script: write}, {topology: "single", notice: lacks + "temp-1.rdb (…"},
 		}, "before-start"},
@@ -200,6 +206,20 @@ func TestNextStartNamesTheCopyOfAFailedOne(t *testing.T) {
 			testkit.Equal(t, "the copies", backupsIn(t, dir), want.backups)
 		})
 	}
+}
+
+func TestRestoredBackupWinsOverTheReplica(t *testing.T) {
+	inproc.Bubble(t, func(t *testing.T) {
+		dir := keptRun{topology: "one-to-one", script: "@node-1 SET k good; wait 1s"}.play(t, t.TempDir())
+		snapshot := filepath.Join(dir, "node-1", "dump.rdb")
+		backup, err := os.ReadFile(snapshot)
+		testkit.Must(t, err)
+		keptRun{topology: "one-to-one", script: "@node-1 SET k bad; wait 1s"}.play(t, dir)
+		testkit.Must(t, os.WriteFile(snapshot, backup, 0o644))
+		l := lab.Run(t, lab.OneToOne(), inproc.Sim(), lab.Dir(dir))
+		l.MustNode("node-1").Check(t, "k", "good")
+		testkit.Match(t, "the notice", keptDataNotices(l), `node-2 had data …(with another value: "k")…`)
+	})
 }
 
 func TestCopyIsNamedAgainUntilAStartIsComplete(t *testing.T) {

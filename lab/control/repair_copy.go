@@ -54,9 +54,7 @@ func needsRepair(ctx context.Context, l *lab.Lab) bool {
 func servedBy(ctx context.Context, l *lab.Lab) keptdir.Served {
 	v, served := l.View(ctx), keptdir.Served{Now: l.Clock().Now}
 	for _, n := range l.Nodes() {
-		if m, ok := keptdir.AskMaster(ctx, v, n.ID(), n.Probe); ok {
-			served.Masters = append(served.Masters, m)
-		}
+		served.Ask(ctx, v, n.ID(), n.Probe)
 	}
 	return served
 }

@@ -109,6 +109,10 @@ func (r *replay) apply(command string, args [][]byte) (err error) {
 		for pair := range slices.Chunk(args, 2) {
 			r.set(r.key(pair[0]), pair[1:])
 		}
+	case "RENAME", "RENAMENX":
+		moved := r.Digests[r.key(args[0])]
+		delete(r.Digests, r.key(args[0]))
+		r.Digests[r.key(args[len(args)-1])] = moved
 	case "RESTORE", "RESTORE-ASKING":
 		r.restore(r.key(args[0]), args[1:])
 	case "PEXPIREAT", "PERSIST":
@@ -185,7 +189,7 @@ func (r *replay) changeLibraries(subcommand, lastArg string) error {
 func (r *replay) forgetWrittenValues(command string, args [][]byte) error {
 	written := args[:1]
 	switch command {
-	case "RENAME", "RENAMENX", "LMOVE", "RPOPLPUSH", "SMOVE":
+	case "LMOVE", "RPOPLPUSH", "SMOVE":
 		written = args[:min(2, len(args))]
 	case "BITOP", "XGROUP":
 		written = args[1:min(2, len(args))]

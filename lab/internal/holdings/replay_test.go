@@ -33,7 +33,7 @@ func TestCompareAppendOnlyFiles(t *testing.T) {
 		"expired":            {"SET k 1 PXAT 500; LPUSH l x; PEXPIREAT l 500", "SELECT 0", "[] [] []"},
 		"no longer expiring": {"SET k 1 PXAT 500; PERSIST k", "SELECT 0", "[{0 k}] [] []"},
 		"a list":             {"LPUSH l x", "LPUSH l x", "[] [] [{0 l}]"},
-		"a renamed key":      {"RENAME a b; DEL a", "SELECT 0", "[{0 b}] [] []"},
+		"a renamed key":      {"RENAME a b", "DEL a", "[{0 b}] [] []"},
 		"a library":          {library + "; FLUSHALL", "SELECT 0", "[{-1 shop}] [] []"},
 		"a deleted library":  {library + "; FUNCTION DELETE shop", "SELECT 0", "[] [] []"},
 		"the same library":   {library, library, "[] [] []"},

@@ -26,6 +26,7 @@ type dataSet struct {
 	isAOF    bool
 
 	isMemory         bool // it has what the node had at its end
+	isRestored       bool // somebody has put it in the place of the later snapshot that the node had saved
 	hasExactCount    bool // a snapshot has counted its keys
 	mayHaveOwnWrites bool // which no history has
 	sum              fingerprint
@@ -60,6 +61,9 @@ func (s *dataSet) hasNoData() bool {
 	return !slices.ContainsFunc(s.Files, func(f holdings.DataFile) bool { return !f.IsEmpty() })
 }
 
+// isFromReplica reports whether the set has a node's last memory, and the note doesn't call that node a master.
+func (s *dataSet) isFromReplica() bool { return s.isMemory && !s.IsCurrent }
+
 func (s *dataSet) remove() (err error) {
 	for _, name := range s.names() {
 		err = errors.Join(err, files.Remove(s.folder.join(name)))
@@ -86,6 +90,8 @@ func (s *dataSet) learnFrom(n note) {
 		if s.ID == n.Memory.ID {
 			s.FormerID, s.ForkedAt, s.IsCurrent = n.Memory.FormerID, n.Memory.ForkedAt, n.Memory.IsCurrent
 		}
+	case !s.isAOF && n.Snapshot != "" && s.ID != "":
+		s.isRestored = s.ID == n.Memory.ID || s.ID == n.Memory.FormerID
 	}
 	s.IsWritable, s.mayHaveOwnWrites = n.Memory.IsWritable, n.MayHaveOwnWrites
 }

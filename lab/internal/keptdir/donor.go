@@ -51,8 +51,11 @@ func findDonations(starters []*starter, emptied []holdings.Copy) (all []donation
 	return all
 }
 
-// donorFor returns the replica that is furthest ahead of a master, or nil.
+// donorFor returns the replica that is furthest ahead of a master, or nil. A master with a restored backup gets none.
 func (c census) donorFor(master *starter) (donor *starter) {
+	if master.data != nil && master.data.isRestored {
+		return nil
+	}
 	best := master.loads()
 	for _, s := range c.starters {
 		if s.Master == master.ID && master.canLoadDataOf(s) && c.isAhead(s.loads(), best) {

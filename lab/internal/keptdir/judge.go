@@ -4,17 +4,11 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"time"
 
 	"redislab/lab/internal/holdings"
 	"redislab/lab/internal/lists"
+	"redislab/lab/say"
 )
-
-// Served is what a lab serves.
-type Served struct {
-	Masters []Master
-	Now     func() time.Time // by which keys expire
-}
 
 // doubt says why a set isn't known to be served.
 type doubt struct {
@@ -39,7 +33,7 @@ type load struct {
 // newJudge takes what each node has just loaded, by the node's ID. Other masters were running already.
 func newJudge(s Served, loads map[string]load) *judge {
 	j := &judge{Served: s}
-	for _, m := range s.Masters {
+	for _, m := range s.masters {
 		loaded, hasStarted := loads[m.id]
 		if !hasStarted {
 			j.histories = append(j.histories, m.memory)
@@ -48,7 +42,7 @@ func newJudge(s Served, loads map[string]load) *judge {
 			continue
 		}
 		j.served = append(j.served, loaded.set)
-		if !loaded.isDonated {
+		if !loaded.isDonated && !loaded.set.isFromReplica() {
 			j.histories = append(j.histories, loaded.set.Copy)
 		}
 	}
@@ -127,11 +121,14 @@ func (j *judge) compare(s *dataSet) doubt {
 	if includeByHistory(j.emptied, s) { // FLUSHALL leaves the libraries
 		maps.DeleteFunc(wanted, func(key holdings.Key, _ holdings.Summary) bool { return !key.IsLibrary() })
 	}
-	gap, err := holdings.Compare(wanted, lists.Map(j.Masters, Master.contents), j.Now)
+	gap, err := holdings.Compare(wanted, lists.Map(j.masters, master.contents), j.Now)
 	// Any later set that is served explains other values. It doesn't explain missing keys, since it may come from a
 	// replica that has evicted them, or has never got them.
 	if includeByHistory(lists.Map(j.served, func(o *dataSet) holdings.Copy { return o.Copy }), s) {
 		gap.Different, gap.Unknown = nil, nil
+	}
+	if err == nil && !gap.IsEmpty() && j.silent != "" {
+		err = say.Errorf("%s does not answer", "%s 没有响应", j.silent)
 	}
 	return doubt{gap, err}
 }

@@ -15,8 +15,16 @@ import (
 // queryTimeout is how long a master may take for one pipeline.
 const queryTimeout = 30 * time.Second
 
-// Master is a running master.
-type Master struct {
+// Served is what a lab serves. Call Ask for each of its nodes.
+type Served struct {
+	Now func() time.Time // by which keys expire
+
+	masters []master
+	silent  string // a master that couldn't be asked; "" for none
+}
+
+// master is a running master.
+type master struct {
 	id      string
 	memory  holdings.Copy
 	info    map[string]string
@@ -30,11 +38,11 @@ type Master struct {
 // Prober sends commands to a node in one pipeline.
 type Prober func(ctx context.Context, commands ...[]string) ([]resp.Value, error)
 
-// AskMaster reports false for a node that isn't a master, is still loading, or doesn't answer.
-func AskMaster(ctx context.Context, v view.View, id string, probe Prober) (Master, bool) {
+// Ask adds a node's data, if the node is a master that has loaded it.
+func (s *Served) Ask(ctx context.Context, v view.View, id string, probe Prober) {
 	seen := v.Node(id)
 	if seen.State != view.StateUp || seen.Role == view.SentinelRole {
-		return Master{}, false
+		return
 	}
 	query := func(commands ...[]string) ([]resp.Value, error) {
 		ctx, cancel := context.WithTimeout(ctx, queryTimeout)
@@ -42,16 +50,21 @@ func AskMaster(ctx context.Context, v view.View, id string, probe Prober) (Maste
 		return probe(ctx, commands...)
 	}
 	replies, err := query([]string{"INFO"})
-	if err != nil {
-		return Master{}, false
+	if err != nil || replies[0].Err() != nil {
+		if seen.Role == view.Master {
+			s.silent = id
+		}
+		return
 	}
-	m := Master{id: seen.ID, info: view.ParseInfo(replies[0].Text), cluster: seen.Cluster}
+	m := master{id: seen.ID, info: view.ParseInfo(replies[0].Text), cluster: seen.Cluster}
 	var now view.NodeView
 	now.ReadInfo(m.info, nil)
 	m.memory = holdings.InMemory(now)
 	m.memory.Contents = holdings.LiveContents(query, m.isInCluster())
 	m.strandedSlots = strandedSlotsOf(v, seen)
-	return m, now.Role == view.Master && !m.memory.MayHaveMore
+	if now.Role == view.Master && !m.memory.MayHaveMore {
+		s.masters = append(s.masters, m)
+	}
 }
 
 func strandedSlotsOf(v view.View, n view.NodeView) map[int]bool {
@@ -69,7 +82,7 @@ func strandedSlotsOf(v view.View, n view.NodeView) map[int]bool {
 }
 
 // contents has the keys that clients can reach.
-func (m Master) contents() holdings.Contents {
+func (m master) contents() holdings.Contents {
 	isStranded := func(key holdings.Key) bool { return !key.IsLibrary() && m.strandedSlots[slotOf(key)] }
 	return func(wanted []holdings.Key) (holdings.Digests, error) {
 		return m.memory.Contents(slices.DeleteFunc(slices.Clone(wanted), isStranded))
@@ -78,10 +91,10 @@ func (m Master) contents() holdings.Contents {
 
 func slotOf(key holdings.Key) int { return slot.Of([]byte(key.Name)) }
 
-func (m Master) isInCluster() bool { return m.info["cluster_enabled"] == "1" }
+func (m master) isInCluster() bool { return m.info["cluster_enabled"] == "1" }
 
 // stillHas reports whether the master serves every key of the set that it has loaded, unless that key has expired.
-func (m Master) stillHas(s *dataSet, now time.Time) bool {
+func (m master) stillHas(s *dataSet, now time.Time) bool {
 	if m.info["evicted_keys"] != "0" || view.Number(m.info, "unexpected_error_replies", 0) > 0 {
 		return false // the second counts the commands of an append-only file that have failed
 	}
@@ -96,7 +109,7 @@ func (m Master) stillHas(s *dataSet, now time.Time) bool {
 }
 
 // ownsSlotsOf reports whether all keys of a set are in the master's slots. It may delete other keys without a trace.
-func (m Master) ownsSlotsOf(s *dataSet, now time.Time) bool {
+func (m master) ownsSlotsOf(s *dataSet, now time.Time) bool {
 	me := m.cluster.Me()
 	all, err := s.All()
 	if me == nil || err != nil {

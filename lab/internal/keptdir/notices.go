@@ -37,7 +37,7 @@ func describeDoubts(n *nodeCopy, sets []*dataSet, doubts map[*dataSet]doubt) Not
 	})
 	where := say.Join(parts, " and ", "以及 ")
 	for _, s := range sets {
-		if gap := doubts[s].gap; len(gap.Missing)+len(gap.Different) > 0 {
+		if gap := doubts[s].gap; doubts[s].err == nil && len(gap.Missing)+len(gap.Different) > 0 {
 			return Notice{n.id, say.Textf("%s had data that the masters lack, in %s; its files are saved in %s",
 				"%s 原有的部分数据不在主节点上，位于 %s；它的文件已保存到 %s", n.id, where, n.Path)}
 		}
