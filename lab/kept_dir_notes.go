@@ -76,7 +76,8 @@ func leaveNote(n *Node, f farewell) {
 	seen.ReadInfo(f.words, nil)
 	ending := keptdir.Ending{Memory: holdings.InMemory(seen)}
 	hasEndedWell := f.words != nil && !f.hasFailed && !f.words.cantAppend()
-	if hasEndedWell && !ending.Memory.MayHaveMore {
+	hasLoadedAll := !ending.Memory.MayHaveMore && !n.lab.starting.keptData.IsUnreviewed()
+	if hasEndedWell && hasLoadedAll {
 		folder.UsesAOF = f.words.hasWholeAOF()
 		ending.Memory.Libraries = view.Number(f.words, "number_of_libraries", 0)
 		ending.Snapshot = f.snapshotAge(snapshot)

@@ -208,6 +208,18 @@ func TestNextStartNamesTheCopyOfAFailedOne(t *testing.T) {
 	}
 }
 
+func TestFailedStartVouchesForNoFile(t *testing.T) {
+	inproc.Bubble(t, func(t *testing.T) {
+		const script = `@node-1 EVAL "redis.call('select', 5) return redis.call('set', 'k', 5)" 0; wait 1s`
+		dir := keptRun{topology: "one-to-one appendonly=yes", script: script}.play(t, t.TempDir())
+		broken := topologyOf(t, "one-to-one appendonly=yes databases=2 node-2.aclfile=missing.acl")
+		if _, err := lab.Start(t.Context(), broken, inproc.Sim(), lab.Dir(dir)); err == nil {
+			t.Fatal("the start has succeeded")
+		}
+		keptRun{topology: "one-to-one", notice: `…node-1 had data …(missing: "k" in database 5)…`}.play(t, dir)
+	})
+}
+
 func TestRestoredBackupWinsOverTheReplica(t *testing.T) {
 	inproc.Bubble(t, func(t *testing.T) {
 		dir := keptRun{topology: "one-to-one", script: "@node-1 SET k good; wait 1s"}.play(t, t.TempDir())

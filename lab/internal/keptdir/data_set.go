@@ -80,7 +80,7 @@ func (s *dataSet) learnFrom(n note) {
 	s.hasExactCount = s.Keys >= 0
 	switch {
 	case len(s.Files) == 0:
-	case s.isAOF && maps.Equal(n.AOFSizes, s.folder.sizes(s.names())):
+	case s.isAOF && n.describesAOF(s):
 		s.isMemory, s.Position, s.IsCurrent = true, n.Memory.Position, n.Memory.IsCurrent
 		if !s.hasExactCount {
 			s.Keys, s.Libraries = n.Memory.Keys, n.Memory.Libraries

@@ -159,6 +159,13 @@ func TestCopyOfARunningLabIsLeftAlone(t *testing.T) {
 	}
 }
 
+func TestNoteKnowsAnotherAOFOfTheSameSize(t *testing.T) {
+	_, nodes := masterAndReplica(t, []disk{appended, noted("a", 50, 1)}, nil)
+	testkit.Equal(t, "the history", nodes[0].Loads().ID, "a")
+	write(t, &nodes[0], "appendonlydir/i.aof", "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$1\r\nx\r\n")
+	testkit.Equal(t, "the history of other commands", nodes[0].Loads().ID, "")
+}
+
 func TestOversizedNoteClaimsNothing(t *testing.T) {
 	_, nodes := masterAndReplica(t, nil, nil)
 	write(t, &nodes[0], noteName, `{"version":1,"memory":{"keys":0}}`+strings.Repeat(" ", textfile.MaxSize))

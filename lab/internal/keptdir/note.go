@@ -2,6 +2,7 @@ package keptdir
 
 import (
 	"encoding/json"
+	"maps"
 	"os"
 	"slices"
 
@@ -23,12 +24,19 @@ type note struct {
 
 	// AOFSizes has the size of each part of the append-only file that has the memory; nil if there is none.
 	AOFSizes map[string]int64 `json:"aof_sizes"`
+	// AOF is that file. Earlier releases have noted only its sizes.
+	AOF fingerprint `json:"aof,omitempty"`
 	// Snapshot is the snapshot that has the memory; "" if there is none.
 	Snapshot fingerprint `json:"snapshot,omitempty"`
 	// Earlier are data sets that the memory has replaced. They matter only if the memory's own files aren't served.
 	Earlier []fingerprint `json:"earlier,omitempty"`
 	// MayHaveOwnWrites means that a client may have made the replica writable for a while.
 	MayHaveOwnWrites bool `json:"may_have_own_writes,omitempty"`
+}
+
+// describesAOF reports whether an append-only file is still the one that had the memory.
+func (n note) describesAOF(s *dataSet) bool {
+	return maps.Equal(n.AOFSizes, s.folder.sizes(s.names())) && (n.AOF == "" || n.AOF == s.fingerprint())
 }
 
 // SnapshotAge says what a node's snapshot has, compared with its memory at the end.
@@ -57,7 +65,7 @@ func (f Folder) WriteNote(e Ending) {
 	var aofParts []string
 	if f.UsesAOF {
 		aofParts, _ = f.LoadedNames(f.fs()) // a broken manifest keeps the node from starting
-		n.AOFSizes = f.sizes(aofParts)
+		n.AOFSizes, n.AOF = f.sizes(aofParts), f.fingerprint(aofParts...)
 	}
 	switch {
 	case e.Snapshot == SnapshotCurrent:

@@ -264,9 +264,12 @@ func (n *nodeCopy) keepOnly(needed []*dataSet) error {
 	return nil
 }
 
+// IsUnreviewed reports whether the nodes may lack some of their files' data without anybody having noticed.
+func (s *Start) IsUnreviewed() bool { return s != nil && s.own != nil }
+
 // Abandon leaves the copy of a start that has failed to the next start.
 func (s *Start) Abandon() {
-	if s != nil && s.own != nil {
+	if s.IsUnreviewed() {
 		_ = s.own.detach() // until somebody writes into the node's file, a link keeps the data too
 	}
 }
