@@ -61,6 +61,7 @@ type learner struct {
 	openAt  func(kept.Start)           // for a page that keeps nodes
 	counter *roomCounter               // nil unless a test counts what has no room
 
+	lingersIn   []string // the steps after which they look on for a while
 	stepScreens []string // what the transcript has shown in this step
 	turnedPages []string
 	lastScreens map[string]string // by the name of the step that has ended with it
@@ -159,6 +160,9 @@ func (l *learner) finish() {
 		}
 		l.wantWholeOutcome(l.ex.Steps[index])
 		l.counter.endStep()
+		if slices.Contains(l.lingersIn, l.ex.Steps[index].Name) {
+			l.watch(6 * glance)
+		}
 		l.lastScreens[l.ex.Steps[index].Name] = l.m.View()
 		if index < len(l.ex.Steps)-1 {
 			l.press("enter")

@@ -13,11 +13,12 @@ import (
 )
 
 // lastScreensOf takes a lesson without its tasks at 80x24, and returns the screen with which each step ends.
-func lastScreensOf(t *testing.T, ex kit.Exercise, lang kit.Lang) (screens map[string]string) {
+func lastScreensOf(t *testing.T, ex kit.Exercise, lang kit.Lang, lingersIn ...string) (screens map[string]string) {
 	ex.Steps = slices.DeleteFunc(slices.Clone(ex.Steps), func(s kit.Step) bool { return s.IsTask })
 	inproc.Bubble(t, func(t *testing.T) {
 		h := habits{mode: kit.Watch, nextWay: always(byEnter), width: 80, height: 24, lang: lang}
 		l := startLearner(t, ex, walkOf(ex), h, inproc.Sim())
+		l.lingersIn = lingersIn
 		l.finish()
 		screens = l.lastScreens
 	})
@@ -51,7 +52,8 @@ func TestStepsKeepTheirStartOnASmallScreen(t *testing.T) {
 
 func TestTheDiagramShowsTheOpinionsOfItsStep(t *testing.T) {
 	testset.All.Only(t)
-	screens := lastScreensOf(t, lessonByID(documents.OperateID), kit.En)
+	// That step ends with the first suspicion, and its checks may see it before the diagram does.
+	screens := lastScreensOf(t, lessonByID(documents.OperateID), kit.En, "two-masters")
 	diagram := func(step string) string {
 		picture, _, _ := strings.Cut(screens[step], "\n ── ")
 		return picture
