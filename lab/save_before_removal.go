@@ -33,35 +33,38 @@ func (n *Node) giveAndSaveShares(ctx context.Context, v View, shares []members.S
 	if err := n.giveLibraries(ctx, libraries, takers); err != nil {
 		return err
 	}
-	for _, taker := range takers { // one that can't save should get no slots
-		if err := taker.saveForNextStart(ctx); err != nil {
-			return err
-		}
-	}
-	if !hasSlots {
-		return nil
-	}
-	return n.giveSharesWithCopy(ctx, v, shares)
+	return n.giveSharesWithCopy(ctx, v, shares, takers)
 }
 
 // giveSharesWithCopy sets files aside until each taker has saved its share. The keys exist only in memory for a while:
-// the node may save at any time, and with its last slot it and its replicas begin to copy another master.
-func (n *Node) giveSharesWithCopy(ctx context.Context, v View, shares []members.Share) error {
-	folders := n.foldersOfShard(v)
+// the node may save at any time, and with its last slot it and its replicas begin to copy another master. A taker's
+// save may also replace the last file with keys that an earlier reshard has moved.
+func (n *Node) giveSharesWithCopy(ctx context.Context, v View, shares []members.Share, takers []*Node) error {
+	folders := n.foldersAtRisk(v, takers)
 	aside, err := keptdir.BeforeRemoval(n.lab.dir, folders)
 	if err != nil {
 		return err
 	}
-	for _, s := range shares {
-		if err = n.giveAndSaveShare(ctx, s); err != nil {
-			break
-		}
-	}
+	err = n.saveAndGiveShares(ctx, shares, takers)
 	if err != nil && len(folders) > 0 {
 		err = say.Errorf("%w; its earlier files are in %s", "%w；它原来的文件在 %s", err, aside.Path())
 		return errors.Join(err, aside.Keep())
 	}
 	return errors.Join(err, aside.Drop())
+}
+
+func (n *Node) saveAndGiveShares(ctx context.Context, shares []members.Share, takers []*Node) error {
+	for _, taker := range takers { // one that can't save should get no slots
+		if err := taker.saveForNextStart(ctx); err != nil {
+			return err
+		}
+	}
+	for _, s := range shares {
+		if err := n.giveAndSaveShare(ctx, s); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (n *Node) giveAndSaveShare(ctx context.Context, s members.Share) error {
@@ -84,13 +87,13 @@ func (n *Node) giveAndSaveShare(ctx context.Context, s members.Share) error {
 	return nil
 }
 
-// foldersOfShard returns the folders of a cluster's master and of its replicas, if they have data files.
-func (n *Node) foldersOfShard(v View) map[string]keptdir.Folder {
+// foldersAtRisk returns the folders of a cluster's master, its replicas and the takers, if they have data files.
+func (n *Node) foldersAtRisk(v View, takers []*Node) map[string]keptdir.Folder {
 	n.lab.syncNodeFiles()
 	folders := map[string]keptdir.Folder{}
 	for _, o := range n.lab.clusterNodes() {
-		isInShard := o == n || v.Node(o.ID()).MasterID == n.ID()
-		if folder := presentFolder(o); isInShard && folder.HasFiles() {
+		isAtRisk := o == n || v.Node(o.ID()).MasterID == n.ID() || slices.Contains(takers, o)
+		if folder := presentFolder(o); isAtRisk && folder.HasFiles() {
 			folders[o.ID()] = folder
 		}
 	}

@@ -129,3 +129,15 @@ func TestAMasterWithItsOwnVersionOfALibraryStays(t *testing.T) {
 		resizeCase{script: "remove-node node-1 ! `FUNCTION DELETE shop` on node-1"}.play(t, l)
 	})
 }
+
+func TestATakersSaveKeepsKeysThatAReshardHasMoved(t *testing.T) {
+	inproc.Bubble(t, func(t *testing.T) {
+		l := lab.Run(t, topologyOf(t, "cluster:3,0"), inproc.Sim(), lab.Dir(t.TempDir()))
+		doAll(t, l, "@node-1 SET hello precious", "@node-1 SAVE", "reshard 900 node-1 node-3", "fill-disk node-2")
+		_, err := l.Exec(t.Context(), "remove-node node-3")
+		testkit.Match(t, "remove-node", err, "…its earlier files are in …before-remove")
+		if len(filesWith(t, filepath.Join(l.Dir(), "before-remove"), "precious")) == 0 {
+			t.Error("the key is in no kept file")
+		}
+	})
+}
