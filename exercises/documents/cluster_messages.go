@@ -60,7 +60,6 @@ func numberEpochs(ctx context.Context, r *kit.Run) error {
 func meetAndAssignSteps() []kit.Step {
 	running := []kit.Need{expect.NoFaults, expect.Running(fiveNodes()...), clusterkit.InClusterMode}
 	meet := func(node string) kit.Cmd { return kit.At(node, "cluster meet {host:node-1} {port:node-1}") }
-	isOnline := func(node string) kit.Check { return expect.ClusterInfo(node, "cluster_state", "ok") }
 	return []kit.Step{
 		{
 			Name:   "meet",

@@ -45,6 +45,9 @@ func onRunning(ids []string, check func(string) kit.Check) kit.Check {
 	}}
 }
 
+// isOnline expects a member of a cluster to serve clients. Each member decides that for itself.
+func isOnline(node string) kit.Check { return expect.ClusterInfo(node, "cluster_state", "ok") }
+
 func expectBothDown(a, b string) kit.Check {
 	return expect.Both(expect.Down(a), expect.Down(b)).Named(a+" and "+b+" are down", a+" 和 "+b+" 都已不在运行")
 }

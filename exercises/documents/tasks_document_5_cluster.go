@@ -106,7 +106,7 @@ func operateTask() kit.Step {
 		Checks: []kit.Check{
 			expect.Both(
 				expect.Both(expectShardTakenOver(hotSlot, firstReplica), expectShardTakenOver(lastSlot, secondReplica)),
-				expect.ClusterInfo(survivor.String(), "cluster_state", "ok"),
+				onRunning(append(sixNodes(), node7), isOnline).In(clusterkit.ElectionTimeout),
 			).Named("their replicas have taken over, and the cluster is up", "它们的从节点已接管，集群恢复可用"),
 			expectShardHasReplica("{hot}a"), expectShardHasReplica("hello"), ruleStayDown(first, second),
 		},

@@ -113,7 +113,7 @@ func (s *Start) copyFiles(dir string, nodes []Node) error {
 	return nil
 }
 
-// copyInto also copies the note of a node without data files, since it may tell of a FLUSHALL.
+// copyInto also copies the note of a node without data files, since that note may record a FLUSHALL.
 func (n Node) copyInto(backup string, listing map[string]fileKind) error {
 	target := Folder{Path: filepath.Join(backup, n.ID)}
 	if listing == nil && exists(n.join(noteName)) {
