@@ -59,7 +59,7 @@ ARGS ?=
 
 # Where Go code is, and its packages: ./... leaves out folders that begin with a dot.
 CODE = $(wildcard lab node exercises tui docker .ci)
-PACKAGES = ./... ./.ci ./.ci/dist
+PACKAGES = ./... ./.ci ./.ci/dist ./.ci/testmodule
 
 # The packages that the test targets take instead of all: make test PKG=./node/slot. Plain go test works too, but it lacks the flags above,
 # and so compiles everything again.
@@ -77,7 +77,7 @@ RACE_SAMPLE = $(filter ./node/%,$(RACE_PACKAGES)) ./lab/inproc ./lab ./exercises
 # These tests of package lab play many similar scenarios, or only read the sources.
 RACE_SWEEPS = ^Test(SeededScenariosRepeat|PassMustBeEarned|EveryExpectation|ReleasedNames|Boundaries)
 
-.PHONY: help lab practice containers test test-all test-release one-address findings picture screens lint check manifests race race-sample bench compat lives explore fuzz mutants program build image systems dist module export release
+.PHONY: help lab practice containers test test-all test-release one-address findings picture screens lint check manifests race race-sample bench compat lives explore fuzz mutants program build image systems dist module export test-module release
 .DEFAULT_GOAL := help
 
 help: ## this list
@@ -226,6 +226,12 @@ EXPORT = .ci/harness/export $(addprefix --with ,$(WITH)) $(if $(MODULE),--module
 
 export: ## write that module to a new folder: make export DIR=PATH (WITH=docker adds containers; MODULE= renames it)
 	@$(EXPORT) "$(or $(DIR),$(error name a new folder: make export DIR=PATH))"
+
+# With make -C, PWD is still the caller's folder.
+test-module: ## make a folder in your module a test module with that copy: make test-module DIR=PATH (WITH= and MODULE= too)
+	@dir="$(or $(DIR),$(error name a folder in your module: make test-module DIR=PATH))"; \
+		case $$dir in /*) ;; *) dir="$(PWD)/$$dir" ;; esac; \
+		GOWORK=off $(GO) run ./.ci/testmodule -lab '$(or $(MODULE),redislab)' "$$dir" $(EXPORT)
 
 release: ## tag that module, for go get: make release VERSION=v0.3.0 MODULE=git.example.com/tools/redislab.git (WITH=docker)
 	@$(EXPORT) --tag $(VERSION)

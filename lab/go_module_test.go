@@ -76,15 +76,14 @@ func shopFiles() map[string]string {
 // a folder stands in for the git server.
 func TestUseItFromYourModule(t *testing.T) {
 	blocks := codeBlocks(t, "README.md", "Use it from your module")
-	if len(blocks) != 3 {
-		t.Fatalf("%d code blocks, want a test, the steps, and the line for CI", len(blocks))
+	if len(blocks) != 2 {
+		t.Fatalf("%d code blocks, want a test and the steps", len(blocks))
 	}
-	test, steps, inCI := blocks[0], blocks[1], blocks[2]
+	test, steps := blocks[0], blocks[1]
 	u, files := newFreshCloneUser(t), shopFiles()
 	files["redistest/failover_test.go"] = test
 	shop := u.newFolder("shop", files)
-	u.wantTestsPass(shop, steps)
-	u.wantTestsPass(shop, inCI)
+	u.wantTestsPass(shop, "unset GOWORK; printf 'go 1.25\\nuse .\\n' >go.work\n"+steps+"rm go.work")
 	if got := u.run(shop, "cat go.mod; test ! -e go.sum"); got != files["go.mod"] {
 		t.Errorf("the guide has changed the user's go.mod to:\n%s", got)
 	}
@@ -105,6 +104,17 @@ func checkShopStillShips(u *freshCloneUser, shop string) {
 	u.run(u.home, "go install "+shopModule+"@latest")
 	importer := u.newFolder("importer", map[string]string{"a.go": "package a\n\nimport _ \"" + shopModule + "/cart\"\n"})
 	u.run(importer, "go mod init example.com/importer; go mod tidy")
+}
+
+func TestExportRefusesPathsThatGoCantUse(t *testing.T) {
+	testset.Peer(t, "bash")
+	for _, path := range []string{"git.example.com/lab/v1", "git.example.com/aux", "git.example.com/internal/lab"} {
+		out, err := exec.CommandContext(t.Context(), "bash", "../.ci/harness/export", "--module", path, t.TempDir()).
+			CombinedOutput()
+		if err == nil || !strings.Contains(string(out), path) {
+			t.Errorf("%s: got %v, want a refusal that names the path:\n%s", path, err, out)
+		}
+	}
 }
 
 func TestAddItToYourOwnModule(t *testing.T) {
@@ -271,7 +281,9 @@ func newUserWithDocker(t *testing.T) *freshCloneUser {
 
 func TestExportWithDocker(t *testing.T) {
 	u := newUserWithDocker(t)
-	shop := u.newFolder("shop", map[string]string{"redistest/shop_test.go": containerTest})
+	shop := u.newFolder("shop", map[string]string{
+		"go.mod": "module example.com/shop\n", "redistest/shop_test.go": containerTest,
+	})
 	u.wantTestsPass(shop, codeBlocks(t, "../docker/README.md", "Test a failover in Go")[1])
 	u.checkLabIn(filepath.Join(shop, "redistest"), "redislab")
 }
