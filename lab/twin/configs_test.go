@@ -88,7 +88,7 @@ func TestAMasterThatCannotStartFails(t *testing.T) {
 	r := whatIf(t, tw)
 	data, err := json.Marshal(r)
 	check(t, errors.Join(err, r.Save(t.TempDir())))
-	if r.Verdict != verdict.Failed || r.IsAccepted() || len(r.Flaws) != 1 || regexp.MustCompile(`hunter2|\bdb\b`).Match(data) {
+	if r.Verdict != verdict.Failed || len(r.Flaws) != 1 || regexp.MustCompile(`hunter2|\bdb\b`).Match(data) {
 		t.Errorf("got %s, want one flaw that fails, without the name or the password", data)
 	}
 	if topology, err := r.Twin.Topology(); err == nil {
@@ -99,7 +99,7 @@ func TestAMasterThatCannotStartFails(t *testing.T) {
 func TestAFlawFailsThoughWritesComeBack(t *testing.T) {
 	testset.All.Only(t)
 	r := whatIf(t, load(t, pair("", "", "").plus("sentinel-3.conf", "sentinel pidfile /run/s.pid\n"), twin.Options{}))
-	if r.Verdict != verdict.Failed || r.IsAccepted() || len(r.Findings()) > 0 || fmt.Sprint(r.Flaws[0].CannotStart) != "[sentinel-3]" {
+	if r.Verdict != verdict.Failed || len(r.Findings()) > 0 || fmt.Sprint(r.Flaws[0].CannotStart) != "[sentinel-3]" {
 		t.Errorf("got %v %s, want only the flaw of sentinel-3", r.Flaws, summary(r))
 	}
 }

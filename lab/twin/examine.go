@@ -301,7 +301,8 @@ func (e *examiner) failureOf(t trial, timing Timing) (Failure, error) {
 	if p.target != f.Target {
 		f.SameAs = p.target
 	}
-	f.Outcome, f.Verdict = p.Outcome, e.Limits.judge(p.Outcome)
+	f.Outcome = p.Outcome
+	f.Verdict = e.Limits.judge(f)
 	f.Unsynced = strings.Fields(rename(strings.Join(p.Unsynced, " ")))
 	for _, c := range p.Seen.causes() {
 		c.Text = evidence.Text{En: rename(c.Text.En), Zh: rename(c.Text.Zh)}

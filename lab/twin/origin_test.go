@@ -26,8 +26,8 @@ func TestAnUnmodelledKeyTakesOnlyItsRows(t *testing.T) {
 		tw.origin.unmodelled = []Unmodelled{{Key: "hook", bearsOn: c.bearsOn, ids: []string{"b"}}}
 		f := Failure{Kind: c.kind, Nodes: []string{c.target}, Outcome: Outcome{IsBack: true}, Verdict: verdict.Passed}
 		tw.markUnmodelled(&f)
-		if isAccepted := (&Report{Failures: []Failure{f}}).IsAccepted(); f.Verdict != c.want || isAccepted != (c.want == verdict.Passed) {
-			t.Errorf("%s of %s with a key of b for %b: %v, accepted %v; want %v", c.kind, c.target, c.bearsOn, f.Verdict, isAccepted, c.want)
+		if f.Verdict != c.want {
+			t.Errorf("%s of %s with a key of b for %b: %v, want %v", c.kind, c.target, c.bearsOn, f.Verdict, c.want)
 		}
 	}
 }

@@ -64,17 +64,6 @@ func (r *Report) Failed() []Failure {
 	return failed
 }
 
-// IsAccepted reports whether the exit status is 0. Unlike the verdict, it accepts that a restart empties a master, as in a cache,
-// unless MaxLost is set.
-func (r *Report) IsAccepted() bool {
-	return len(r.Differences)+len(r.Flaws) == 0 && !slices.ContainsFunc(r.Failures, func(f Failure) bool {
-		if r.Limits.MaxLost == nil && isRestart(f) {
-			f.DataLost, f.IsStale = 0, false
-		}
-		return len(f.Unmodelled) > 0 || f.leavesNodeBehind() || r.Limits.judge(f.Outcome) != verdict.Passed
-	})
-}
-
 // leavesNodeBehind reports whether a node is known not to get back in sync. The failure may do no harm, but the next one has a copy less.
 func (f Failure) leavesNodeBehind() bool { return len(f.Unsynced) > 0 && len(f.Unmodelled) == 0 }
 
@@ -82,13 +71,25 @@ func (f Failure) leavesNodeBehind() bool { return len(f.Unsynced) > 0 && len(f.U
 type Limits struct {
 	MaxOutage *time.Duration `json:"max_outage_ns,omitempty"`
 	MaxLost   *int           `json:"max_lost,omitempty"` // acknowledged writes, as Outcome.MostLost counts them
+
+	// AcceptsEmptyRestart lets a restart lose a master's stored data, as a cache may. No other failure may.
+	AcceptsEmptyRestart bool `json:"accepts_empty_restart,omitempty"`
+}
+
+// Excuses reports whether a failure loses stored data that the limits allow it to lose.
+func (l Limits) Excuses(f Failure) bool {
+	return l.AcceptsEmptyRestart && isRestart(f) && f.LosesData()
 }
 
 func (l Limits) isTooLong(o Outcome) bool { return l.MaxOutage != nil && o.Outage > *l.MaxOutage }
 
 func (l Limits) losesTooMuch(o Outcome) bool { return l.MaxLost != nil && o.MostLost() > *l.MaxLost }
 
-func (l Limits) judge(o Outcome) verdict.Verdict {
+func (l Limits) judge(f Failure) verdict.Verdict {
+	o := f.Outcome
+	if l.Excuses(f) {
+		o.DataLost, o.IsStale = 0, false
+	}
 	switch {
 	case o.harm() > 0, l.isTooLong(o), l.losesTooMuch(o):
 		return verdict.Failed

@@ -36,8 +36,30 @@ func TestWorstCaseFollowsFromPersistence(t *testing.T) {
 
 func TestMaxLostJudgesTheWorstCase(t *testing.T) {
 	for worst, want := range map[int]verdict.Verdict{500: verdict.Passed, 501: verdict.Failed, unlimited: verdict.Failed} {
-		if got := (Limits{MaxLost: new(500)}).judge(Outcome{IsBack: true, Lost: 100, WorstCase: &WorstCase{Writes: worst}}); got != want {
+		f := Failure{Outcome: Outcome{IsBack: true, Lost: 100, WorstCase: &WorstCase{Writes: worst}}}
+		if got := (Limits{MaxLost: new(500)}).judge(f); got != want {
 			t.Errorf("100 lost, and %d at worst: %v, want %v", worst, got, want)
+		}
+	}
+}
+
+func TestOnlyARestartMayEmptyACache(t *testing.T) {
+	cache := Limits{AcceptsEmptyRestart: true}
+	for _, c := range []struct {
+		kind   Kind
+		limits Limits
+		isBack bool
+		want   verdict.Verdict
+	}{
+		{Restart, cache, true, verdict.Passed},
+		{RollingRestart, cache, true, verdict.Passed},
+		{Restart, cache, false, verdict.Failed},
+		{Death, cache, true, verdict.Failed},
+		{Restart, Limits{}, true, verdict.Failed},
+		{Restart, Limits{MaxLost: new(1000)}, true, verdict.Failed},
+	} {
+		if got := c.limits.judge(Failure{Kind: c.kind, Outcome: Outcome{IsBack: c.isBack, DataLost: 100}}); got != c.want {
+			t.Errorf("%s with %+v, back = %t: verdict = %s, want %s", c.kind, c.limits, c.isBack, got, c.want)
 		}
 	}
 }

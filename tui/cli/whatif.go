@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -10,6 +11,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"slices"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -23,6 +25,7 @@ import (
 	"redislab/lab/say"
 	"redislab/lab/textfile"
 	"redislab/lab/twin"
+	"redislab/lab/verdict"
 	"redislab/tui/explain"
 	"redislab/tui/headless"
 	"redislab/tui/state"
@@ -35,8 +38,32 @@ type whatIfFlags struct {
 	zonesFile, dir string
 	changes        []string
 	maxOutage      time.Duration
-	maxLost        int
+	maxLost        lossLimit
 	all, isWorker  bool
+}
+
+// lossLimit is the value of --max-lost. It implements pflag.Value.
+type lossLimit struct {
+	writes int
+	isAll  bool
+}
+
+func (l *lossLimit) Type() string { return "N" }
+
+func (l *lossLimit) String() string {
+	if l.isAll {
+		return "all"
+	}
+	return strconv.Itoa(l.writes)
+}
+
+func (l *lossLimit) Set(text string) error {
+	writes, err := strconv.ParseInt(text, 0, 0)
+	*l = lossLimit{writes: int(writes), isAll: text == "all"}
+	if err != nil && !l.isAll {
+		return errors.New("want a number of writes, or all")
+	}
+	return nil
 }
 
 func whatIfCommand(root *settings) *cobra.Command {
@@ -46,7 +73,7 @@ func whatIfCommand(root *settings) *cobra.Command {
 		Long: "Build a twin of your own Redis from its files, and fail each node, host and zone in simulated time.\n\n" +
 			"PATH is a Compose file, Helm values, or what redislab explain reads; - reads the latter from standard input.\nIt connects to nothing, and runs nothing from the input.\n" +
 			"A line of the zones file has ZONE, ZONE/HOST or /HOST, and then the hosts or nodes that are there.\n\n" +
-			"The exit status is 0 if writes always come back, and 2 for unusable input. It is 1 if they don't, if a failover\n" +
+			"The exit status is 0 if writes always come back, and 2 for unusable input. It is 1 if they don't, if a failure\n" +
 			"loses the data set, if a node can't start, if a limit is passed, or if it can't tell.\nWith --set, it is about the changed twin.",
 		Example: "  redislab whatif compose.yaml --max-outage 10s\n" +
 			"  redislab whatif conf/ --zones zones.txt\n  redislab whatif conf/ --set down-after-milliseconds=5000 --set sentinel-2.host=spare",
@@ -54,7 +81,7 @@ func whatIfCommand(root *settings) *cobra.Command {
 			switch {
 			case f.isWorker:
 				return serveTrials(cmd)
-			case f.maxOutage < 0 || f.maxLost < 0:
+			case f.maxOutage < 0 || f.maxLost.writes < 0:
 				return asUsageError(say.Errorf("--max-outage and --max-lost can't be negative", "--max-outage 和 --max-lost 不能是负数"))
 			case len(paths) == 0:
 				return asUsageError(say.Errorf("name the files or folders that describe the deployment", "请给出描述这套部署的文件或文件夹"))
@@ -71,7 +98,7 @@ func whatIfCommand(root *settings) *cobra.Command {
 			if err != nil {
 				return exitStatus(failReport(cmd, lang, err))
 			}
-			if !cmp.Or(r.Changed, r).IsAccepted() {
+			if cmp.Or(r.Changed, r).Verdict != verdict.Passed {
 				return exitStatus(exitFailed)
 			}
 			return nil
@@ -83,7 +110,8 @@ func whatIfCommand(root *settings) *cobra.Command {
 	flags.StringVar(&f.Master, "master", "", "the master's `NAME`, if the input has several")
 	flags.StringVar(&f.dir, "out", "", "write the scenarios to `DIR` (default: whatif-1, or the next free number)")
 	flags.DurationVar(&f.maxOutage, "max-outage", 0, "fail if writes stop for longer than `DURATION`")
-	flags.IntVar(&f.maxLost, "max-lost", 0, "fail if a failure can lose more than `N` acknowledged writes, or the data set")
+	flags.Var(&f.maxLost, "max-lost",
+		"fail if a failure can lose more than `N` acknowledged writes; all also lets a restart empty a master")
 	flags.BoolVar(&f.all, "all", false, "also list the harmless failures")
 	flags.BoolVar(&f.isWorker, "worker", false, "")
 	cmd.Flag("worker").Hidden = true
@@ -174,8 +202,9 @@ func (f whatIfFlags) run(cmd *cobra.Command, t *twin.Twin, lang say.Lang) (*twin
 	if cmd.Flags().Changed("max-outage") {
 		plan.Limits.MaxOutage = &f.maxOutage
 	}
-	if cmd.Flags().Changed("max-lost") {
-		plan.Limits.MaxLost = &f.maxLost
+	plan.Limits.AcceptsEmptyRestart = f.maxLost.isAll
+	if cmd.Flags().Changed("max-lost") && !f.maxLost.isAll {
+		plan.Limits.MaxLost = &f.maxLost.writes
 	}
 	stop := headless.StartProgress(cmd.ErrOrStderr(), func() string {
 		return say.Sprintf(lang, "failing each node, host and zone: trial %d", "正在逐个试验节点、主机和可用区的故障：第 %d 次试验", trials.Load())

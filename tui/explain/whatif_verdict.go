@@ -46,7 +46,7 @@ func (p WhatIf) headline(r *twin.Report) string {
 	failed := r.Failed()
 	down := countFailures(failed, func(f twin.Failure) bool { return !f.IsBack && !f.NeedsFastDNS() })
 	slow := countFailures(failed, func(f twin.Failure) bool { return !f.IsBack && f.NeedsFastDNS() })
-	emptied := countFailures(failed, func(f twin.Failure) bool { return f.IsBack && f.LosesData() })
+	emptied := countFailures(failed, func(f twin.Failure) bool { return f.IsBack && f.LosesData() && !r.Limits.Excuses(f) })
 	weakened := countFailures(r.Failures, func(f twin.Failure) bool { return f.Verdict == verdict.Passed && len(f.Unsynced) > 0 })
 	unmodelled := countFailures(r.Failures, func(f twin.Failure) bool { return len(f.Unmodelled) > 0 })
 	add(down, "Writes don't come back after %d of %d single failures.", "%[2]d 种单点故障中，有 %[1]d 种发生后写入无法恢复。")
@@ -111,8 +111,13 @@ func (p WhatIf) caveats(r *twin.Report) []string {
 	notes := p.bullets(r.Differences)
 	if len(r.Differences) > 0 {
 		notes = append(notes, p.say("Fix these or add what is missing, and try again.", "请修复这些问题或补全输入后再试。"))
-	} else if r.Verdict != verdict.Passed && r.IsAccepted() {
-		notes = append(notes, p.say("What a restart loses changes the exit status only with --max-lost.", "只有加上 --max-lost，重启造成的丢失才会影响退出状态。"))
+	}
+	if excused := countFailures(r.Failures, r.Limits.Excuses); excused > 0 {
+		notes = append(notes, p.say("A restart loses stored data in %d of these failures, which --max-lost all accepts.",
+			"有 %d 种故障中，重启会清除已有的数据；--max-lost all 接受了这种丢失。", excused))
+	} else if losesOnlyAtRestarts(r) {
+		notes = append(notes, p.say("If this is a cache that may restart empty, say so with --max-lost all.",
+			"如果这是允许重启后为空的缓存，请加上 --max-lost all。"))
 	}
 	if len(r.Crowded) > 0 {
 		notes = append(notes, p.say("After a failover, move the master back. Otherwise one of these may hold half of the masters, and take the cluster down: %s.",
@@ -127,6 +132,13 @@ func (p WhatIf) caveats(r *twin.Report) []string {
 			"中断时长按默认值 %s 计算。如果你的值不同，请补上配置文件或使用 --set。", setting))
 	}
 	return notes
+}
+
+// losesOnlyAtRestarts reports whether all failures that have failed are restarts after which writes are back.
+func losesOnlyAtRestarts(r *twin.Report) bool {
+	failed, cache := r.Failed(), twin.Limits{AcceptsEmptyRestart: true}
+	excusable := countFailures(failed, func(f twin.Failure) bool { return f.IsBack && cache.Excuses(f) })
+	return excusable > 0 && excusable == len(failed)
 }
 
 // outsideVerdict returns the keys that aren't modelled and bear on no failure, such as those that decide whether a container starts.
