@@ -129,9 +129,6 @@ func (s *exploreFlags) runCommand(cmd *cobra.Command, root *settings, args []str
 	if err != nil {
 		return fmt.Errorf("--out: %w", err)
 	}
-	if note := defaultTimeoutNote(s.topology); note.En != "" {
-		cmd.PrintErrln(note.In(lang))
-	}
 	progress, stop := s.printProgress(cmd.ErrOrStderr(), lang)
 	r, err := s.run(cmd.Context(), settings, lang, progress)
 	if stop(); r.Failure == nil || len(r.Failure.Scenario.Lines) == 0 {
@@ -157,8 +154,8 @@ func (s *searchFlags) takeArgs(cmd *cobra.Command, root settings, args []string,
 		return err
 	}
 	s.topology, err = root.topologyText(args)
-	if len(args) < 2 && !worker && (len(args) == 0 || s.topology == args[0]) {
-		s.topology = play.WithShortTimeout(cmp.Or(s.topology, "sentinel"))
+	if isTyped := len(args) == 0 || namesTopology(args[0]); isTyped && !worker {
+		s.topology = withShortTimeout(cmp.Or(s.topology, "sentinel"))
 	}
 	if s.program != nil && s.acceptsLoss {
 		return errors.New("--accept-loss is for the lab's own program: yours decides itself what a failure is")
@@ -172,17 +169,16 @@ func (s *searchFlags) takeArgs(cmd *cobra.Command, root settings, args []string,
 	return err
 }
 
-// defaultTimeoutNote says that a topology has Redis's long failure timeout, or returns no text. Without settings, a
-// search shortens that timeout, so an unrelated setting changes more than it seems to.
-func defaultTimeoutNote(text string) say.Text {
-	name, _, _ := strings.Cut(text, " ")
-	_, short, hasTimeout := strings.Cut(play.WithShortTimeout(name), " ")
-	setting, _, _ := strings.Cut(short, "=")
-	if !hasTimeout || strings.Contains(strings.ToLower(text), setting) {
-		return say.Text{}
+// withShortTimeout adds a short failure timeout to a topology's line, unless it has its own. With Redis's default, a
+// program may end before any failover, and pass.
+func withShortTimeout(line string) string {
+	name, settings, _ := strings.Cut(line, " ")
+	short := play.WithShortTimeout(name)
+	setting, _, _ := strings.Cut(strings.TrimPrefix(short, name), "=")
+	if strings.Contains(strings.ToLower(line), setting+"=") {
+		return line
 	}
-	return say.Textf("Note: with settings, %s has Redis's default. Add %s to search as without settings.",
-		"注意：给出设置后，%s 使用 Redis 的默认值。加上 %s 即可与不带设置时一致。", setting, short)
+	return strings.TrimSpace(short + " " + settings)
 }
 
 // hide returns text without passwords.

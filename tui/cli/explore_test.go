@@ -37,15 +37,15 @@ func TestExplore(t *testing.T) {
 	}
 }
 
-func TestDroppedTimeoutIsAnnounced(t *testing.T) {
+func TestSettingsKeepTheShortTimeout(t *testing.T) {
 	for topology, want := range map[string]string{
-		"sentinel appendonly=yes":               "Add down-after-milliseconds=5000",
-		"cluster:4,1 appendonly=yes":            "Add cluster-node-timeout=5000",
-		"sentinel down-after-milliseconds=5000": "",
-		"single appendonly=yes":                 "",
+		"sentinel":                             "sentinel down-after-milliseconds=5000",
+		"cluster:4,1 appendonly=yes":           "cluster:4,1 cluster-node-timeout=5000 appendonly=yes",
+		"sentinel down-after-milliseconds=900": "sentinel down-after-milliseconds=900",
+		"single appendonly=yes":                "single appendonly=yes",
 	} {
-		if got := defaultTimeoutNote(topology).En; !strings.Contains(got, want) || (got == "") != (want == "") {
-			t.Errorf("%s: note = %q, want %q", topology, got, want)
+		if got := withShortTimeout(topology); got != want {
+			t.Errorf("%s: got %q, want %q", topology, got, want)
 		}
 	}
 }
