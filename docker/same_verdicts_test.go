@@ -81,7 +81,7 @@ type verdictCase struct {
 
 func verdictCases() []verdictCase {
 	const here, logs = `same_verdicts_test.go:\d+: `, "Ready to accept"
-	emptyCut := func(_ *testing.T, l *lab.Lab) { l.Cut("client-nobody", "node-1") }
+	emptyRepair := func(t *testing.T, l *lab.Lab) { l.Master(t).Resume() }
 	return []verdictCase{
 		{"strikes", true, false, "PASS", "warning: " + here, func(t *testing.T, l *lab.Lab) {
 			n := l.Master(t)
@@ -93,8 +93,11 @@ func verdictCases() []verdictCase {
 				t.Errorf("answer = %q, %v; want tea", answer, err)
 			}
 		}},
-		{"empty", false, false, "warning: " + here + "a fault names client-nobody", logs, emptyCut},
-		{"empty-strict", true, true, here + "a fault names client-nobody", logs, emptyCut},
+		{"empty", false, false, "warning: " + here + ".*ended no fault", logs, emptyRepair},
+		{"empty-strict", true, true, here + ".*ended no fault", logs, emptyRepair},
+		{"unknown-client", false, true, here + "a fault names client-nobody", logs, func(_ *testing.T, l *lab.Lab) {
+			l.Cut("client-nobody", "node-1")
+		}},
 		{"empty-Do", true, false, "warning: " + here + ".*changed nothing", logs, func(t *testing.T, l *lab.Lab) {
 			l.Master(t).Do(t.Context(), "CLIENT", "KILL", "TYPE", "pubsub")
 		}},

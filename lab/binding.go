@@ -3,11 +3,14 @@ package lab
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"os"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
 
+	"redislab/lab/internal/goredis"
 	"redislab/lab/internal/history"
 	"redislab/lab/internal/lists"
 )
@@ -16,13 +19,17 @@ import (
 // [Run], packages inproc and sweep, miniredis.RunT and docker.CleanupContainer all do that for you.
 // A lab answers only to the first test that it is bound to. To share a lab between tests, use [Lab.Lend].
 //
-// The test fails if it discards an error about an unknown command or node, or ignores the error of a fault's method.
-// [Strict] adds further checks.
+// The test fails for these mistakes, to which [Strict] adds the faults that have met nothing:
+//
+//   - a fault on a link that doesn't exist, or on a client that never connected
+//   - a delay that lacks its unit
+//   - a discarded error about an unknown command or node, or an ignored error of a fault's method
+//   - a node that can't save its data in the folder from [Dir]
 //
 // If the test fails, its log shows the lab's last events, and the end of each node's log.
 // In simulated time, it shows a short story instead: the faults, and the clients' commands with their results.
 // After a mistake in calling the lab, it leaves out the healthy nodes. REDISLAB_LOGS=1 adds the rest.
-// In real time, Bind leaves go-redis's logger alone. In simulated time, it replaces that logger as [Run] does.
+// In real time, the lab leaves go-redis's logger alone. The first simulated test of a process replaces it.
 //
 // If a node panics, only that node ends, as if it were killed, and the test fails with the node's report.
 // After DEBUG SEGFAULT and the like, which ask for a crash, the test continues.
@@ -36,18 +43,13 @@ func (l *Lab) Bind(t testing.TB) {
 		t.Cleanup(func() { l.closeFor(t) })
 		return
 	}
-	test := newBoundTest(t)
-	if l.inBubble() { // only go-redis's log shows a forgotten dialer
-		test.captureClientLog(l)
-	}
-	l.bind(test, func() {})
+	l.bind(t, func() {})
 }
 
 // boundTest is the test that a lab answers to.
 type boundTest struct {
 	testing.TB
 	isSearch  bool
-	hasLogger bool            // the lab has replaced go-redis's logger
 	clientLog func() []string // ends the capture of go-redis's log, and returns its lines
 	firstSeq  uint64          // earlier events are those of other tests
 
@@ -60,11 +62,19 @@ func newBoundTest(t testing.TB) *boundTest {
 	return &boundTest{TB: t, isSearch: history.Of(t).IsWatched(), clientLog: func() []string { return nil }}
 }
 
+// captureClientLog keeps what go-redis logs in simulated time, since only that log shows a forgotten dialer. It
+// replaces the logger of the whole process.
+func (t *boundTest) captureClientLog(l *Lab) {
+	if l.inBubble() {
+		t.clientLog = goredis.CaptureLog(slices.Collect(maps.Keys(l.addresses.NodeIDs())))
+	}
+}
+
 // bind implements Bind. The story begins when awaitReady has returned.
-func (l *Lab) bind(test *boundTest, awaitReady func()) {
-	t := test.TB
+func (l *Lab) bind(t testing.TB, awaitReady func()) {
 	t.Helper()
-	l.test = test
+	l.test = newBoundTest(t)
+	l.test.captureClientLog(l)
 	l.life.SetTest(t)
 	if history.Of(t) == nil { // a search has bound its own lab
 		l.Ledger().History().Bind(t)
@@ -103,9 +113,7 @@ func (l *Lab) giveVerdict(t *boundTest) {
 }
 
 func (l *Lab) closeFor(t testing.TB) {
-	if err := l.Close(); isOnlyUnsaved(err) { // a test may fill a disk on purpose
-		t.Log(err)
-	} else if err != nil {
+	if err := l.Close(); err != nil {
 		t.Error(err)
 	}
 	l.crashes.failTest(t)

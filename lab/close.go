@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync"
 
+	"redislab/lab/internal/caller"
 	"redislab/lab/internal/lifetime"
 	"redislab/lab/say"
 	"redislab/node/files"
@@ -24,7 +25,21 @@ func closeWithLab[C io.Closer](l *Lab, c C) C {
 // Close ends every node and leaves nothing behind: no process, port, goroutine or file, except in a folder that was given by the Dir
 // option. There, it returns an error for each node that can't save its data. It may be called more than once.
 // In a [Strict] lab without a test, it also returns the failures since the last reset.
+// A test that ignores or defers the call fails for that error.
 func (l *Lab) Close() error {
+	err := l.close()
+	test := l.currentTest()
+	if err == nil || test == nil {
+		return err
+	}
+	call := caller.Find()
+	if at, use := call.Statement(); use.IsDiscarded() && !call.IsNested {
+		test.Error(at + ": " + err.Error())
+	}
+	return err
+}
+
+func (l *Lab) close() error {
 	l.explainFailure()
 	l.mu.Lock()
 	if l.closed {

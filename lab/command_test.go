@@ -26,7 +26,7 @@ func TestCommandsRun(t *testing.T) {
 			{"cut master node-2 replication", "cut node-1 node-2 replication"},
 			{"heal node-2 master", ""},
 			{"  isolate   node-2 ", "cut node-2 *"},
-			{"isolate node-2 bus", "cut node-2 *, cut node-2 * bus"},
+			{"isolate node-2 replication", "cut node-2 *, cut node-2 * replication"},
 			{"heal", ""},
 			{"partition node-1 node-2", "cut node-1 node-2"},
 			{"delay-one-way node-1 client 20ms", "cut node-1 node-2, delay-one-way node-1 client 20ms"},

@@ -20,7 +20,7 @@ import (
 //   - Caller is the line of Go that has asked for it, and ScenarioLine the line of a scenario.
 //   - Met counts what it has met of the kind Meets, and Outcome is the conclusion. Refusal is the lab's error.
 //   - Problem says why it may have tested nothing. The method IsSlip reports whether a strict test fails for that.
-//     It doesn't if OnlyWarns is set, as for [Node.Do].
+//     It doesn't if OnlyWarns is set, as for [Node.Do]. IsMistake reports whether any test fails for it.
 type FaultEntry = faultlog.Entry
 
 // The outcomes of a [FaultEntry].

@@ -121,8 +121,6 @@ func TestCloseNamesANodeThatCannotSave(t *testing.T) {
 				t.Errorf("%s: Close = %s, want an error about node-2", topology, got)
 			}
 
-			l = lab.Run(t, topologyOf(t, topology), inproc.Sim(), lab.Dir(t.TempDir())) // its clean-up only logs
-			doAll(t, l, strings.Split(script, "; ")...)
 		})
 	}
 }

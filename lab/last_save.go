@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"regexp"
-	"slices"
 	"strings"
 	"time"
 
@@ -18,15 +17,7 @@ const saveTimeout = 30 * time.Second
 // logInterval is how often the lab reads the log of a node that should end.
 const logInterval = 250 * time.Millisecond
 
-// saveError says that a node couldn't save its data when its lab closed.
-type saveError struct{ error }
-
-func (e saveError) Unwrap() error { return e.error }
-
-// In implements say's translation of errors.
-func (e saveError) In(lang say.Lang) string { return say.In(lang, e.error) }
-
-// endWithLastSave ends a data node in a kept folder, and returns a saveError unless the node has saved as its settings
+// endWithLastSave ends a data node in a kept folder, and returns an error unless the node has saved as its settings
 // say. The caller locks n.process.
 func endWithLastSave(n *Node, inst Instance) error {
 	if n.State() == StatePaused {
@@ -65,8 +56,8 @@ func endWithLastSave(n *Node, inst Instance) error {
 }
 
 func newSaveError(n *Node, reason error) error {
-	return saveError{say.Errorf("%s couldn't save its data, and may have lost its latest writes: %w; see %s",
-		"%s 未能保存数据，最近的写入可能已丢失：%w；请查看 %s", n.ID(), reason, n.LogFile())}
+	return say.Errorf("%s couldn't save its data, and may have lost its latest writes: %w; see %s",
+		"%s 未能保存数据，最近的写入可能已丢失：%w；请查看 %s", n.ID(), reason, n.LogFile())
 }
 
 var refusedShutdown = regexp.MustCompile(`Errors? trying to (save the DB|shut down)`)
@@ -106,17 +97,4 @@ var reasonOfRefusal = regexp.MustCompile(`Writing initial AOF, can't exit|Error 
 // isWritingFirstAOF reports whether the node last refused to end because its first append-only file was unfinished.
 func isWritingFirstAOF(n *Node) bool {
 	return strings.Contains(lists.Last(lists.Filter(n.Logs(), reasonOfRefusal.MatchString)), "initial AOF")
-}
-
-// isOnlyUnsaved reports whether all that has gone wrong in Close is that nodes couldn't save.
-func isOnlyUnsaved(err error) bool {
-	switch e := err.(type) {
-	case saveError:
-		return true
-	case interface{ Unwrap() []error }:
-		return !slices.ContainsFunc(e.Unwrap(), func(part error) bool { return !isOnlyUnsaved(part) })
-	case interface{ Unwrap() error }:
-		return isOnlyUnsaved(e.Unwrap())
-	}
-	return false
 }

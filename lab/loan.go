@@ -18,8 +18,9 @@ import (
 //		shared.Master(t).Kill()
 //	}
 //
-// The test gets a lab that is ready, and has neither keys nor faults. It answers for its own faults only, and gets the
-// checks and the report that [Lab.Bind] describes. When the test ends, the lab is [Lab.Reset], and stays open.
+// Every test gets the lab as a reset leaves it: ready, with the topology's settings, and without keys or faults. It
+// answers for its own faults only, and gets the checks and the report that [Lab.Bind] describes. When the test ends,
+// the lab is [Lab.Reset], and stays open.
 //
 // What the test has added ends with it: clients from [Lab.Adopt] and the lab's other methods, listeners, commands in
 // the background and those of [Lab.Handle]. The clock gets its speed back, and the lab its nodes, though one that
@@ -48,9 +49,7 @@ func (l *Lab) Lend(t testing.TB) {
 		t.Fatalf("can't lend the lab: %v", err)
 	}
 	borrower.firstSeq = l.events.LastSeq() + 1
-	if l.test != nil && l.test.hasLogger {
-		borrower.captureClientLog(l)
-	}
+	borrower.captureClientLog(l)
 	before := l.stateBeforeLoan()
 	l.Ledger().History().Bind(t)
 	t.Cleanup(func() { l.endLoan(borrower, before) })
@@ -61,10 +60,11 @@ func (l *Lab) Lend(t testing.TB) {
 func (l *Lab) prepareLoan(t testing.TB) error {
 	ctx, cancel := l.loanContext(t)
 	defer cancel()
-	isUsed := l.faults.tests.lastResetFailed || l.hasFaultsOrKeys()
+	isUsed := !l.isAsResetLeftIt(ctx)
 	if l.test != nil {
 		l.crashes.failTest(l.test)
 		l.reportSlips(l.test)
+		l.logSoftenings(l.test)
 	} else if l.faults.isStrict {
 		l.faults.tests.keepSlips(l.slips(l.FaultRecordSinceReset()))
 	}
@@ -79,12 +79,6 @@ func (l *Lab) prepareLoan(t testing.TB) error {
 	l.life.Overload.Restart()
 	warnOnce(l.backend.Capabilities().Warning().En)
 	return err
-}
-
-func (l *Lab) hasFaultsOrKeys() bool {
-	isFault := func(e FaultEntry) bool { return e.Line != "reset" }
-	hasKeys := func(n NodeView) bool { return n.Keys > 0 }
-	return slices.ContainsFunc(l.FaultRecordSinceReset(), isFault) || slices.ContainsFunc(l.freshView().Nodes, hasKeys)
 }
 
 func (l *Lab) loanContext(t testing.TB) (context.Context, context.CancelFunc) {
@@ -163,8 +157,12 @@ func (l *Lab) resetForLoan(ctx context.Context, nodes []NodeSpec) error {
 	if err == nil && nodes != nil {
 		err = l.restoreMembers(ctx, nodes)
 	}
-	l.faults.tests.lastResetFailed = err != nil
+	l.faults.tests.afterReset = nil
+	if err == nil {
+		l.faults.tests.afterReset = l.usageMarks(ctx)
+	}
 	l.forgetTypedLines()
+	l.adopted.Softenings.Clear()
 	l.clientNames.forget()
 	return err
 }

@@ -282,7 +282,7 @@ func (n *Node) notePaused(verb string, state NodeState, event string) {
 }
 
 // shutDown ends the node when the lab closes, or when the node is removed. If the lab's folder is kept, a running node saves its data as after
-// SIGTERM. When the lab closes, so does a paused node, and a failed save is a saveError.
+// SIGTERM. When the lab closes, so does a paused node, and a failed save is an error.
 func (n *Node) shutDown() error {
 	n.process.Lock()
 	defer n.process.Unlock()

@@ -45,8 +45,10 @@ func TestReleasedNamesStay(t *testing.T) {
 	now := map[string]bool{
 		"node/acl func (*Users) Load(string, string) ([]*User, error)": true, // later releases have another result, and Go allows only one
 		"node/stream comparable Trim":                                  true, // later releases have a function in it
-		// No manual has shown it.
+		// No manual has shown these.
 		"lab/control member Options.BeforeRepair(context.Context) (error)": true,
+		"lab/control member Options.InspectBeforeReset bool":               true,
+		"lab/twin func (*Report) IsAccepted() (bool)":                      true,
 		// Only a parameter's name has changed.
 		"node/store func (*ZSet) Change(*Limits, []byte, func(old float64, there bool) (score float64, set bool)) ()": true,
 	}

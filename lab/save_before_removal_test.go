@@ -139,5 +139,6 @@ func TestATakersSaveKeepsKeysThatAReshardHasMoved(t *testing.T) {
 		if len(filesWith(t, filepath.Join(l.Dir(), "before-remove"), "precious")) == 0 {
 			t.Error("the key is in no kept file")
 		}
+		testkit.Match(t, "Close", l.Close(), "…node-2 couldn't save…")
 	})
 }

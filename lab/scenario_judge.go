@@ -119,7 +119,8 @@ func (l *Lab) checkPlayedOut(ctx context.Context, rule expect.Rule) error {
 // that changed nothing, or if an overloaded machine has made a master seem down before the first fault.
 func (l *Lab) CheckFaultsStruck() error {
 	for _, e := range l.FaultRecord() {
-		if e.Outcome == FaultImpossible && !e.MayBeEmpty {
+		isChosenAnswer := e.IsChosen && e.Meets == MeetsCommands // a fixed program may no longer send that command
+		if e.Outcome == FaultImpossible && !e.MayBeEmpty && !isChosenAnswer {
 			return say.Errorf("%s", "%s", e.Problem)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/internal/testkit"
 	"redislab/lab/proc"
 	"redislab/lab/verdict"
 	"redislab/node/testset"
@@ -27,9 +28,12 @@ func verdictsOf(t *testing.T, seed uint64, text string) (all []lab.Verdict) {
 	}
 	topology, _ := s.Topology()
 	inproc.Repeat(t, seed, func(t *testing.T, b *inproc.Backend) {
-		l := lab.Run(t, topology, b)
+		l, err := lab.Start(t.Context(), topology, b, lab.HoldFailoversUntilReady()) // some faults would fail a bound test
+		testkit.Must(t, err)
+		defer func() { testkit.Must(t, l.Close()) }()
+		testkit.Must(t, l.WaitReady(t.Context()))
 		judge := func(e lab.Expectation) { all = append(all, l.Judge(t.Context(), e, l.CountWrites)) }
-		err := errors.Join(l.Load(lab.LoadWrites, lab.ScenarioWritesPerSecond), s.PlayLines(t.Context(), l, judge))
+		err = errors.Join(l.Load(lab.LoadWrites, lab.ScenarioWritesPerSecond), s.PlayLines(t.Context(), l, judge))
 		if err := errors.Join(err, l.Clock().Sleep(t.Context(), lab.ScenarioSettleTime)); err != nil {
 			t.Fatal(err)
 		}

@@ -2,12 +2,10 @@ package lab
 
 import (
 	"context"
-	"maps"
 	"slices"
 	"testing"
 	"time"
 
-	"redislab/lab/internal/goredis"
 	"redislab/lab/internal/lifetime"
 )
 
@@ -17,12 +15,9 @@ const startTimeout = 2 * time.Minute
 // Run starts a topology for a test, and ties the lab to that test as [Lab.Bind] describes. It returns when every node
 // accepts connections and every replica is in sync:
 //
-//	l := lab.Run(t, lab.OneToMany(2), inproc.New(), lab.Strict())
+//	l := lab.Run(t, lab.OneToMany(2), inproc.New())
 //
-// Package inproc has the same function with its backend already chosen: inproc.Run(t, lab.OneToMany(2), lab.Strict()).
-//
-// Run also puts go-redis's log into the report of a failed test. For that, the first Run of a process replaces
-// go-redis's logger. To keep your own, call redis.SetLogger after Run, or use [Start] and [Lab.Bind].
+// Package inproc has the same function with its backend already chosen: inproc.Run(t, lab.OneToMany(2)).
 //
 // Run closes the lab in a test cleanup. To check for leaked goroutines, call t.Cleanup(func() { goleak.VerifyNone(t) })
 // before Run, or use goleak.VerifyTestMain.
@@ -40,9 +35,7 @@ func Run(t testing.TB, topology Topology, b Backend, opts ...Option) *Lab {
 	if err != nil {
 		t.Fatal(err)
 	}
-	test := newBoundTest(t)
-	test.captureClientLog(l)
-	l.bind(test, func() {
+	l.bind(t, func() {
 		t.Helper()
 		if isRealTime {
 			l.life.LogSlowWait(t)
@@ -54,10 +47,4 @@ func Run(t testing.TB, topology Topology, b Backend, opts ...Option) *Lab {
 		}
 	})
 	return l
-}
-
-// captureClientLog keeps what go-redis logs for the test's report. It replaces the logger of the whole process.
-func (t *boundTest) captureClientLog(l *Lab) {
-	t.hasLogger = true
-	t.clientLog = goredis.CaptureLog(slices.Collect(maps.Keys(l.addresses.NodeIDs())))
 }

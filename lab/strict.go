@@ -14,7 +14,8 @@ import (
 const strictEnvVar = "REDISLAB_STRICT"
 
 // Strict makes a test fail if one of its faults or repairs has met nothing, or was refused and the test has discarded
-// the error. The failure names the line. Without Strict, it is a warning in the log.
+// the error. The failure names the line. Without Strict, that is a warning on standard error, and only the mistakes
+// that [Lab.Bind] lists fail the test.
 //
 //	l := inproc.Run(t, lab.OneToMany(2), lab.Strict())
 //	l.Cut("node-2", "node-3") // fails the test: two replicas never talk
@@ -40,7 +41,8 @@ func isStrictRun() bool {
 	return isSet && testing.Testing()
 }
 
-// MayBeEmpty runs f, and declares that the faults and repairs that begin meanwhile needn't meet anything.
+// MayBeEmpty runs f, and declares that the faults and repairs that begin meanwhile needn't meet anything. They may also
+// name a link or client that doesn't exist.
 //
 //	l.MayBeEmpty(func() { l.Answer("master", lab.Answer{To: "keys", Error: "ERR the shop must not use KEYS"}) })
 func (l *Lab) MayBeEmpty(f func()) {
@@ -73,7 +75,8 @@ func problemsIn(record []FaultEntry, matches func(FaultEntry) bool) (all []strin
 	return all
 }
 
-// reportSlips fails a strict test for its slips, and logs those of another test. It reports each slip only once.
+// reportSlips fails a test for its mistakes, and a strict one for all its slips. It warns of the others, and reports
+// each only once.
 func (l *Lab) reportSlips(t testing.TB) {
 	record := l.faults.log.EntriesSince(l.faults.tests.takeUnjudged(l.faults.log.End()), l.faultLayout())
 	for _, r := range l.typedLines.refused() {
@@ -89,7 +92,9 @@ func (l *Lab) reportSlips(t testing.TB) {
 		return
 	}
 	if !l.faults.isStrict {
-		slips, warnings = nil, append(slips, warnings...)
+		mistakes := problemsIn(record, FaultEntry.IsMistake)
+		others := lists.Filter(slips, func(slip string) bool { return !slices.Contains(mistakes, slip) })
+		slips, warnings = mistakes, append(others, warnings...)
 	}
 	for _, slip := range slips {
 		l.noteMistake()
@@ -97,6 +102,9 @@ func (l *Lab) reportSlips(t testing.TB) {
 	}
 	for _, warning := range warnings {
 		t.Log("warning: " + warning)
+		if !t.Failed() {
+			warnOnce(t.Name() + ": " + warning)
+		}
 	}
 }
 

@@ -9,10 +9,10 @@ import (
 
 // testTurns says which test has borrowed a lab, and which faults nobody has answered for yet.
 type testTurns struct {
-	claimant        atomic.Pointer[boundTest] // from the start of Lend
-	borrower        atomic.Pointer[boundTest] // the claimant, once the lab is ready for it
-	hasFailedLoan   atomic.Bool
-	lastResetFailed bool // only the claimant uses it
+	claimant      atomic.Pointer[boundTest] // from the start of Lend
+	borrower      atomic.Pointer[boundTest] // the claimant, once the lab is ready for it
+	hasFailedLoan atomic.Bool
+	afterReset    usageMarks // nil unless the last reset for a loan has worked; only the claimant uses it
 
 	mu        sync.Mutex
 	judgedEnd faultlog.Mark

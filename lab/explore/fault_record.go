@@ -13,11 +13,13 @@ import (
 type Slip struct {
 	Caller  string // the line of Go that has asked for it
 	Problem say.Text
+
+	IsMistake bool `json:",omitempty"` // see [lab.FaultEntry]
 }
 
 func slipsIn(record []lab.FaultEntry) (slips []Slip) {
 	for _, e := range lists.Filter(record, lab.FaultEntry.IsSlip) {
-		slips = lists.AppendNew(slips, Slip{e.Caller, e.Problem})
+		slips = lists.AppendNew(slips, Slip{e.Caller, e.Problem, e.IsMistake()})
 	}
 	return slips
 }

@@ -61,6 +61,11 @@ func (s searcher) search(ctx context.Context, progress func(Report)) (Report, er
 		r.Failure = s.confirmByReplay(ctx, baseline, baseline)
 		return r, nil
 	}
+	for _, slip := range baseline.Slips {
+		if slip.IsMistake {
+			return r, say.Errorf("correct the program's own fault first: %s", "请先修正程序自己制造的故障：%s", slip.Problem)
+		}
+	}
 	if baseline.Slips != nil {
 		r.slips = &baseline.Slips
 	}

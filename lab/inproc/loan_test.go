@@ -12,6 +12,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/internal/lists"
 	"redislab/lab/internal/testkit"
 )
 
@@ -99,6 +100,43 @@ func TestNextBorrowerFindsTheLabReset(t *testing.T) {
 			l.Settle(t)
 		})
 	}, lab.Strict())
+}
+
+func TestNoBorrowerFindsTheOwnersChanges(t *testing.T) {
+	inproc.Simulate(t, lab.Sentinel(3, 1), func(t *testing.T, l *lab.Lab) {
+		for _, c := range []struct{ change, query, unwanted string }{
+			{"@master CONFIG SET maxmemory-policy allkeys-lru", "@master CONFIG GET maxmemory-policy", "allkeys-lru"},
+			{"@node-2 ACL SETUSER shop", "@node-2 ACL USERS", "shop"},
+			{"@master SCRIPT LOAD return", "@master INFO memory", "number_of_cached_scripts:1"},
+			{"@sentinel-2 SENTINEL SET mymaster parallel-syncs 7777", "@sentinel-2 SENTINEL MASTERS", "7777"},
+		} {
+			words := strings.Fields(c.change)
+			n, err := l.FindNode(t.Context(), words[0][1:])
+			testkit.Must(t, err)
+			conn := redis.NewClient(&redis.Options{Addr: n.Addr(), Dialer: l.Dialer("client")}) // unseen by the record
+			testkit.Must(t, conn.Do(t.Context(), lists.Map(words[1:], func(w string) any { return w })...).Err())
+			testkit.Must(t, conn.Close())
+			borrowAndPass(t, l, func(t testing.TB) {
+				reply, err := l.Exec(t.Context(), c.query)
+				if err != nil || strings.Contains(reply, c.unwanted) {
+					t.Errorf("after the owner's %s: %v\n%s", c.change, err, reply)
+				}
+			})
+		}
+	})
+}
+
+func TestUntouchedLabIsResetOncePerLoan(t *testing.T) {
+	for _, topology := range []lab.Topology{lab.OneToMany(2), lab.Sentinel(3, 2), lab.Cluster(3, 1)} {
+		inproc.Simulate(t, topology, func(t *testing.T, l *lab.Lab) {
+			borrowAndPass(t, l, func(testing.TB) {})
+			before, _ := l.Resets()
+			time.Sleep(10 * time.Second)
+			borrowAndPass(t, l, func(testing.TB) {})
+			after, _ := l.Resets()
+			testkit.Equal(t, "resets", after-before, 1)
+		})
+	}
 }
 
 func TestOnlyTheLoansClientsCloseWithIt(t *testing.T) {

@@ -45,14 +45,22 @@ func strictCases() map[string]strictCase {
 			here()
 			_ = l.Cut("node-2", "node-3")
 		}),
-		"no unit": slip(`500ns is too short`, func(_ *testing.T, l *lab.Lab, here func()) {
+		"no unit": typo(`500ns is too short`, func(_ *testing.T, l *lab.Lab, here func()) {
 			here()
 			l.Delay("node-1", "node-2", 500)
 		}),
-		"before a reset": slip(`client-x, which never connected`, func(t *testing.T, l *lab.Lab, here func()) {
+		"before a reset": typo(`client-x, which never connected`, func(t *testing.T, l *lab.Lab, here func()) {
 			here()
 			l.Isolate("client-x")
 			l.Reset(t.Context())
+		}),
+		"no such link": typo(`names links that don't exist`, func(_ *testing.T, l *lab.Lab, here func()) {
+			here()
+			l.Cut("node-1", "node-2", lab.BusLink)
+		}),
+		"avoided command": slip(`no command met this fault`, func(_ *testing.T, l *lab.Lab, here func()) {
+			here()
+			l.Answer("master", lab.Answer{To: "keys", Error: "ERR no"})
 		}),
 		"wrong heal": slip(`ended no fault; still in force: cut node-1 node-2`, func(_ *testing.T, l *lab.Lab, here func()) {
 			l.Cut("master", "node-2")
@@ -162,6 +170,7 @@ func strictCases() map[string]strictCase {
 			l.MayBeEmpty(func() {
 				l.Answer("master", lab.Answer{To: "keys", Error: "ERR no"})
 				l.MustNode("node-1").Exists("cart")
+				l.Isolate("client-x")
 			})
 			l.MustNode("node-1").Get("order")
 		}),
@@ -237,6 +246,37 @@ func TestFaultsThroughNodeDoOnlyWarn(t *testing.T) {
 		testkit.Match(t, "log", log, `warning: strict_test.go:…changed nothing; warning: …nosuch 1" was refused…`)
 		testkit.Equal(t, "failed", r.failed, false)
 	})
+}
+
+func TestUnsavedFolderFailsTheTest(t *testing.T) {
+	for name, end := range map[string]func(*lab.Lab){
+		"clean-up": func(*lab.Lab) {},
+		"deferred": func(l *lab.Lab) { defer l.Close() },
+	} {
+		inproc.Bubble(t, func(t *testing.T) {
+			r := &fakeTest{TB: t}
+			l := lab.Run(r, lab.Single(), inproc.Sim(), lab.Dir(t.TempDir()))
+			testkit.Must(t, l.Do(t.Context(), "fill-disk node-1"))
+			end(l)
+			if log := r.runCleanups(); !r.failed || !strings.Contains(log, "node-1 couldn't save") {
+				t.Errorf("%s: failed = %v, want a failure that names the node:\n%s", name, r.failed, log)
+			}
+		})
+	}
+}
+
+func TestPassingTestNamesItsEmptyFault(t *testing.T) {
+	const childEnvVar = "TEST_HAS_EMPTY_FAULT"
+	if os.Getenv(childEnvVar) != "" {
+		testkit.Must(t, inproc.Run(t, lab.Single()).Answer("master", lab.Answer{To: "setnx", Error: "OOM full"}))
+		return
+	}
+	var stderr strings.Builder
+	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")
+	cmd.Env, cmd.Stderr = append(os.Environ(), childEnvVar+"=1", "REDISLAB_STRICT="), &stderr
+	if err := cmd.Run(); err != nil || !strings.Contains(stderr.String(), "no command met this fault") {
+		t.Errorf("got %v and %q, want a pass that names the fault on standard error", err, stderr.String())
+	}
 }
 
 func TestStrictLabWithoutSourcePrintsRefusals(t *testing.T) {

@@ -9,6 +9,8 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"redislab/lab"
+	"redislab/lab/inproc"
 	"redislab/lab/miniredis"
 )
 
@@ -30,6 +32,7 @@ func TestGoRedisKeepsItsLogger(t *testing.T) {
 	redis.SetLogger(&lines)
 	s := miniredis.RunT(t)
 	s.Lab()
+	inproc.Run(t, lab.Single()).Lend(t)
 	rdb := redis.NewClient(&redis.Options{Addr: s.Addr()})
 	defer func() { _ = rdb.Close() }()
 	before := lines.Load()

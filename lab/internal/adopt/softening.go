@@ -70,6 +70,13 @@ func (r *Softenings) Note(s Softening) {
 	r.counts[s]++
 }
 
+// Clear forgets all uses.
+func (r *Softenings) Clear() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.counts = nil
+}
+
 // Count returns how often one was used.
 func (r *Softenings) Count(s Softening) int {
 	r.mu.Lock()

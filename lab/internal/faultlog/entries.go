@@ -43,12 +43,18 @@ type Entry struct {
 	// Problem says why the entry may have tested nothing. It is empty if the fault has struck, or if its caller has got
 	// the refusal.
 	Problem say.Text
+
+	isInvalid bool // it names a link or client that doesn't exist, or a time without its unit
 }
 
 // IsSlip reports whether the entry has a problem that its author must answer for.
 func (e Entry) IsSlip() bool {
 	return e.Problem.En != "" && !e.IsChosen && !e.MayBeEmpty && !e.OnlyWarns
 }
+
+// IsMistake reports whether the entry is a slip that can't be what its author meant: it names a link or client that
+// doesn't exist, or a time that lacks its unit. Other slips can be right, such as a fault for an avoided command.
+func (e Entry) IsMistake() bool { return e.IsSlip() && e.isInvalid }
 
 // Layout is what a lab has that faults can name.
 type Layout struct {
@@ -94,7 +100,10 @@ func (l *Log) entries(since Mark, layout Layout) []Entry {
 			IsChosen: it.isChosen, MayBeEmpty: it.mayBeEmpty, BeforeReset: since+Mark(i) < l.lastReset,
 			Meets: it.Meets, Met: it.met(), Refusal: it.Refusal, OnlyWarns: it.OnlyWarns,
 		}
-		e.Outcome, e.Problem = it.judge(layout, hasStruck[it.root()])
+		e.Outcome, e.Problem, e.isInvalid = it.judgeWording(layout)
+		if !e.isInvalid {
+			e.Outcome, e.Problem = it.judgeEffect(hasStruck[it.root()])
+		}
 		if e.IsSlip() {
 			e.Caller = l.statements.Position(it.call)
 		}
@@ -123,23 +132,31 @@ func (it *item) met() (n int) {
 // minDuration is less than a round trip on loopback. A shorter delay is a number whose author meant another unit.
 const minDuration = 50 * time.Microsecond
 
-// judge gets whether any part of the fault has struck.
-func (it *item) judge(layout Layout, hasStruck bool) (Outcome, say.Text) {
+// judgeWording finds a fault that can't strike as it is written.
+func (it *item) judgeWording(layout Layout) (_ Outcome, why say.Text, isInvalid bool) {
+	if it.Refusal != nil {
+		return Refused, why, false
+	}
+	if why, ok := layout.lacksClient(it.Links); ok {
+		return Impossible, why, true
+	}
+	if why, ok := layout.lacksLinks(it.Fault); ok && it.met() == 0 {
+		return Impossible, why, true
+	}
+	if it.Duration > 0 && it.Duration < minDuration {
+		return Empty, say.Textf("%q: %s is too short to matter; multiply by a unit, such as time.Millisecond",
+			"%q：%s 太短，不会有影响；请乘以单位，例如 time.Millisecond", it.Line, it.Duration), true
+	}
+	return Struck, why, false
+}
+
+// judgeEffect gets whether any part of the fault has struck.
+func (it *item) judgeEffect(hasStruck bool) (Outcome, say.Text) {
 	if it.Refusal != nil && it.IsUnnoticed {
 		return Refused, say.Textf("%q was refused: %s", "%q 被拒绝：%s", it.Line, it.Refusal)
 	}
 	if it.Refusal != nil {
 		return Refused, say.Text{}
-	}
-	if why, ok := layout.lacksClient(it.Links); ok {
-		return Impossible, why
-	}
-	if why, ok := layout.lacksLinks(it.Fault); ok && it.met() == 0 {
-		return Impossible, why
-	}
-	if it.Duration > 0 && it.Duration < minDuration {
-		return Empty, say.Textf("%q: %s is too short to matter; multiply by a unit, such as time.Millisecond",
-			"%q：%s 太短，不会有影响；请乘以单位，例如 time.Millisecond", it.Line, it.Duration)
 	}
 	if hasStruck {
 		return Struck, say.Text{}
