@@ -27,6 +27,9 @@ type Checks struct {
 
 	// Slips has a sentence for each fault or repair of the program that has met nothing: see [lab.Lab.FaultRecord].
 	Slips []string `json:"slips"`
+	// Mistakes are the slips that fail the command check: those that name a link or client that doesn't exist, or all
+	// with [Options.Strict].
+	Mistakes []string `json:"-"`
 	// Verdict is Failed with any failure. Otherwise it is NotJudged with a slip, or if writes could not be looked for.
 	Verdict verdict.Verdict `json:"verdict"`
 }
@@ -37,13 +40,27 @@ type checkHistory struct {
 
 	mu         sync.Mutex
 	violations []error
-	lastCheck  writeCheck // that the program has asked for
+	lastCheck  answeredCheck
 }
 
-// writeCheck is the result of looking for the reported writes.
-type writeCheck struct {
-	writes, faults int // how many there had been
-	lost           []string
+// answeredCheck is a check whose result the program has got.
+type answeredCheck struct {
+	writes, faults, violations int // how many there had been
+	lost                       []string
+}
+
+// withoutLost returns the writes but for those that the check has reported as lost.
+func (c answeredCheck) withoutLost(writes []history.Write) (others []history.Write) {
+	isLost := map[string]bool{}
+	for _, name := range c.lost {
+		isLost[name] = true
+	}
+	for i, w := range writes {
+		if i >= c.writes || !isLost[w.String()] {
+			others = append(others, w)
+		}
+	}
+	return others
 }
 
 // findings are what the checks have found.
@@ -119,7 +136,14 @@ func (s *Server) Violations() []error {
 // folder therefore copies its data to the subfolder before-repair first, and drops that copy if nothing was lost. If
 // the copy fails, Check repairs nothing, and can't tell.
 func (s *Server) Check(ctx context.Context) (Checks, error) {
-	return s.checkWholeLife(ctx, s.repairAndFind)
+	return s.checkWholeLife(ctx, s.unaskedFinder())
+}
+
+func (s *Server) unaskedFinder() writeFinder {
+	if s.opts.ReadsFirst {
+		return s.findOrRepair
+	}
+	return s.repairAndFind
 }
 
 // Inspect is like Check, but repairs nothing and doesn't wait for a recovery. It returns an error if a fault in force
@@ -150,16 +174,22 @@ func (s *Server) unaskedFindings(ctx context.Context, h *checkHistory, find writ
 		ctx, cancel = context.WithTimeout(ctx, s.opts.CheckTimeout)
 		defer cancel()
 	}
+	if !s.opts.TrustChecks {
+		return h.findings(ctx, find)
+	}
 	h.mu.Lock()
 	last := h.lastCheck
 	h.mu.Unlock()
-	return h.findings(ctx, func(ctx context.Context, writes []history.Write) ([]string, error) {
+	f := h.findings(ctx, func(ctx context.Context, writes []history.Write) ([]string, error) {
 		isUnchanged := last.writes == len(writes) && last.faults == s.lab.TypedFaults()
-		if s.opts.TrustChecks && isUnchanged {
-			return last.lost, nil
+		open := last.withoutLost(writes)
+		if isUnchanged || len(open) == 0 {
+			return nil, nil
 		}
-		return find(ctx, writes)
+		return find(ctx, open)
 	})
+	f.violations = f.violations[last.violations:]
+	return f
 }
 
 // findings calls find only if the program has reported writes.
@@ -178,21 +208,18 @@ func (h *checkHistory) findings(ctx context.Context, find writeFinder) findings 
 // findingsBeforeReset returns what a reset must not hide.
 func (s *Server) findingsBeforeReset(ctx context.Context) findings {
 	h := s.currentHistory()
-	if s.opts.InspectBeforeReset {
-		return s.unaskedFindings(ctx, h, s.findWithoutRepair)
-	}
 	found := make(chan findings, 1)
 	s.lab.Meanwhile(func(task context.Context) error { // in a task, settle doesn't wait for the rest of a scenario
 		task, cancel := context.WithCancel(task)
 		defer cancel()
 		defer context.AfterFunc(ctx, cancel)()
-		found <- s.unaskedFindings(task, h, s.repairAndFind)
+		found <- s.unaskedFindings(task, h, s.unaskedFinder())
 		return nil
 	})
 	return <-found
 }
 
-func (s *Server) describe(f findings, slips []say.Text) (Checks, error) {
+func (s *Server) describe(f findings, slips []lab.FaultEntry) (Checks, error) {
 	c := Checks{Acked: f.acked, Lost: append([]string{}, f.lost...), Failures: []string{}, Slips: []string{}}
 	if len(c.Lost) > 0 {
 		f.violations = append(f.violations, s.lab.Ledger().History().Report(history.Loss(c.Lost, c.Acked)))
@@ -201,7 +228,11 @@ func (s *Server) describe(f findings, slips []say.Text) (Checks, error) {
 		c.Failures = append(c.Failures, say.In(s.opts.Lang, err))
 	}
 	for _, slip := range slips {
-		c.Slips = lists.AppendNew(c.Slips, slip.In(s.opts.Lang))
+		problem := slip.Problem.In(s.opts.Lang)
+		c.Slips = lists.AppendNew(c.Slips, problem)
+		if slip.IsMistake() || s.opts.Strict {
+			c.Mistakes = lists.AppendNew(c.Mistakes, problem)
+		}
 	}
 	if len(c.Failures) > 0 {
 		c.Verdict = verdict.Failed
@@ -216,18 +247,16 @@ func (s *Server) describe(f findings, slips []say.Text) (Checks, error) {
 
 func (s *Server) checkCommand(ctx context.Context, _ []string) (Reply, error) {
 	h, slips := s.currentHistory(), s.slips(false) // a test answers only for itself
-	c, err := s.describe(h.findings(ctx, s.repairAndFind), slips)
+	found := h.findings(ctx, s.repairAndFind)
+	c, err := s.describe(found, slips)
 	if err != nil {
 		return Reply{Checks: &c}, err
 	}
-	result := writeCheck{writes: c.Acked, faults: s.lab.TypedFaults(), lost: c.Lost}
+	result := answeredCheck{writes: c.Acked, faults: s.lab.TypedFaults(), violations: len(found.violations), lost: c.Lost}
 	h.mu.Lock()
 	h.lastCheck = result
 	h.mu.Unlock()
-	reasons := c.Failures
-	if s.opts.Strict {
-		reasons = slices.Concat(reasons, c.Slips)
-	}
+	reasons := slices.Concat(c.Failures, c.Mistakes)
 	if len(reasons) > 0 {
 		err = checkFailed(say.Errorf("%s", "%s", strings.Join(reasons, "; ")))
 	}

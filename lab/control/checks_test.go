@@ -54,17 +54,23 @@ func TestCheckLeavesAScenariosSlipsToItsPlayer(t *testing.T) {
 func TestFinalCheck(t *testing.T) {
 	const write, lost = "@master SET k v; acked k; ", "failed: lost 1 of 1 acknowledged writes: k"
 	for lines, want := range map[string]string{
-		write + "heal":                          "passed: ",
-		write + "kill node-1":                   lost,
-		write + "kill node-1; reset":            lost,
-		write + "kill node-1; check":            lost,
-		write + "kill node-1; check; reset":     lost,
-		write + "check; kill node-1":            lost,
-		write + "check; @master DEL k; heal":    "passed: ",
-		write + "check; @master DEL k; reset":   "passed: ",
-		write + "check; acked j":                "failed: lost 1 of 2 acknowledged writes: j",
-		"ran job; ran job; check; reset; check": "failed: job has run twice",
-		"pause node-1; resume node-1; ran job":  "passed: ",
+		write + "heal":                         "passed: ",
+		write + "kill node-1":                  lost,
+		write + "kill node-1; reset":           lost,
+		write + "check; kill node-1":           lost,
+		write + "check; @master DEL k; heal":   "passed: ",
+		write + "check; @master DEL k; reset":  "passed: ",
+		write + "check; acked j":               "failed: lost 1 of 2 acknowledged writes: j",
+		"ran job; ran job; reset; check":       "failed: job has run twice",
+		"pause node-1; resume node-1; ran job": "passed: ",
+
+		// What check has returned is the program's business, and nothing else is.
+		write + "kill node-1; check":                  "passed: ",
+		write + "kill node-1; check; reset":           "passed: ",
+		write + "kill node-1; check; kill node-1":     "passed: ",
+		write + "kill node-1; check; acked k":         "failed: lost 1 of 2 acknowledged writes: k",
+		"ran job; ran job; check; reset; check":       "passed: ",
+		"ran job; ran job; check; ran mail; ran mail": "failed: mail has run twice",
 	} {
 		a := serve(t, "single", control.Options{KeepChecks: true, TrustChecks: true})
 		for line := range strings.SplitSeq(lines, "; ") {
@@ -166,16 +172,17 @@ func TestInspectOnlyReads(t *testing.T) {
 	}
 }
 
-func TestResetsKeepWhatInspectionsFound(t *testing.T) {
-	a := serve(t, "single", control.Options{KeepChecks: true, InspectBeforeReset: true})
-	a.do("acked lost", "reset", "@node-1 SET k v", "acked k", "kill node-1", "reset", "reset")
-	got, err := a.Inspect(t.Context())
-	const want = "failed: lost 1 of 2 acknowledged writes: lost"
-	if summarize(got) != want || !strings.Contains(fmt.Sprint(err), "could still be lost") {
-		t.Errorf("got %s, %v; want %s, and doubt about k", summarize(got), err, want)
-	}
+func TestResetsRepairOnlyIfReadingCantJudge(t *testing.T) {
+	a := serve(t, "single", control.Options{KeepChecks: true, ReadsFirst: true})
+	a.do("acked lost", "reset")
 	if slices.ContainsFunc(a.lab.Events(), func(e lab.Event) bool { return e.Kind == lab.EventSettling }) {
 		t.Error("the lab has settled, want no repair")
+	}
+	a.do("@node-1 SET k v", "acked k", "kill node-1", "reset", "reset")
+	a.do("@node-1 SET safe v", "acked safe", "pause node-1")
+	got, err := a.Check(t.Context())
+	if want := "failed: lost 2 of 3 acknowledged writes: lost, k"; summarize(got) != want || err != nil {
+		t.Errorf("got %s, %v; want %s", summarize(got), err, want)
 	}
 }
 

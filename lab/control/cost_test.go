@@ -29,7 +29,7 @@ func (a api) send(lines ...string) {
 // serveLikeUp has the options of redislab up with a command.
 func serveLikeUp(t testing.TB) api {
 	t.Setenv("REDISLAB_STRICT", "")
-	return serve(t, "single", control.Options{KeepChecks: true, TrustChecks: true, InspectBeforeReset: true})
+	return serve(t, "single", control.Options{KeepChecks: true, TrustChecks: true, ReadsFirst: true})
 }
 
 func TestCheckCostsNoMoreAfterEarlierSlips(t *testing.T) {

@@ -31,6 +31,15 @@ func (s *Server) settleAndFind(ctx context.Context, writes []history.Write) ([]s
 	return s.missingAt(ctx, allSlotsAt(master.ID()), writes)
 }
 
+// findOrRepair is a writeFinder that repairs the lab only if reading can't tell whether a write is lost.
+func (s *Server) findOrRepair(ctx context.Context, writes []history.Write) ([]string, error) {
+	lost, err := s.findWithoutRepair(ctx, writes)
+	if err == nil || len(lost) > 0 || ctx.Err() != nil {
+		return lost, err
+	}
+	return s.repairAndFind(ctx, writes)
+}
+
 // findWithoutRepair is a writeFinder that only reads.
 func (s *Server) findWithoutRepair(ctx context.Context, writes []history.Write) ([]string, error) {
 	v, risks := s.lab.DataRisks(ctx)

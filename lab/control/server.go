@@ -33,16 +33,17 @@ type Options struct {
 	WatchFaults bool
 	// KeepChecks makes reset run the checks first, so that [Server.Check] and [Server.Violations] cover the server's whole life.
 	KeepChecks bool
-	// InspectBeforeReset makes those checks only read, as [Server.Inspect] does.
-	InspectBeforeReset bool
+	// ReadsFirst makes those checks and [Server.Check] repair the lab only if [Server.Inspect] can't judge the writes.
+	ReadsFirst bool
 	// KeptCopy, if not nil, is told the folder of each copy that a check has kept: see [Server.Check].
 	KeptCopy func(folder string)
-	// TrustChecks makes [Server.Check] and reset keep the result of the program's own check, unless a write was reported
-	// or a fault has begun since. The program may then delete its keys after that check.
+	// TrustChecks makes [Server.Check] and reset leave out the failures that the program's own check has returned.
+	// They look for the other writes again only if a write was reported or a fault has begun since, so the program may
+	// delete its keys after that check.
 	TrustChecks bool
 	// CheckTimeout limits the real time for which [Server.Check] and reset look for writes, unless it is 0.
 	CheckTimeout time.Duration
-	// Strict makes the command check fail if it has [Checks.Slips].
+	// Strict makes the command check fail for all [Checks.Slips], and not only for [Checks.Mistakes].
 	Strict bool
 	Lang   say.Lang // of error messages
 }

@@ -64,12 +64,14 @@ func runCommand(root *settings) *cobra.Command {
 			"  topology sentinel down-after-milliseconds=5000\n  2s kill master\n  20s end\n  expect no lost writes\n  expect outage under 10s\n\n" +
 			"In a terminal, a lesson's steps and diagrams appear as they happen.\n" +
 			"With --mode do, each step's checks must fail before the solution is applied, and pass afterwards.\n" +
-			"A lesson that the backend can't run is skipped, with the reason. The exit status is 0 only if nothing failed.\n\n" +
+			"A lesson that the backend can't run is skipped, with the reason.\n" +
+			"The exit status is 0 only if nothing failed, and nothing stayed not judged. A scenario with neither an expect\n" +
+			"line nor a COMMAND is a replay: it only needs each line to be played, and to name something that exists.\n\n" +
 			"With a COMMAND, one scenario plays while COMMAND runs, counting from its first Redis command. If COMMAND fails, run exits with\n" +
 			"its status. No time limit applies unless you set --timeout.\n" + programHelp,
 		Example: "  redislab run all\n  redislab run --mode do --backend redis replication\n  redislab run --json single/first-node\n" +
 			"  redislab run --main-route document-4\n" +
-			"  redislab run --strict --backend sim --runs 20 --junit report.xml outage.txt\n  redislab run --strict --speed 10 outage.txt -- mvn test",
+			"  redislab run --backend sim --runs 20 --junit report.xml outage.txt\n  redislab run --speed 10 outage.txt -- mvn test",
 		RunE: func(cmd *cobra.Command, words []string) error {
 			junit, err := verdictFile(cmd, "--junit", f.junitPath, isJUnit, words)
 			if err != nil {
@@ -110,7 +112,7 @@ func runCommand(root *settings) *cobra.Command {
 	cmd.Flags().BoolVar(&f.mainRoute, "main-route", false,
 		"run only the steps of a document that the screen shows, and its tasks")
 	cmd.Flags().StringVar(&f.junitPath, "junit", "", "also write the results to `FILE` as JUnit XML")
-	cmd.Flags().BoolVar(&f.strict, "strict", false, "also fail if a fault was refused, COMMAND missed the faults, or nothing was checked")
+	cmd.Flags().BoolVar(&f.strict, "strict", false, "also fail a replay, and a COMMAND that doesn't use Redis after the first fault")
 	cmd.Flags().IntVar(&f.runs, "runs", 1, "play each scenario `N` times, on sim with one seed after the other, and report the range of outcomes")
 	cmd.Flags().Uint64Var(&f.seed, "seed", 1, "the seed `N` of a scenario on --backend sim")
 	return cmd

@@ -36,8 +36,8 @@ func upCommand(root *settings) *cobra.Command {
 		Use: "up TOPOLOGY [NAME=VALUE...] [-- COMMAND...]", Short: "Start a topology for your tests, or keep it running until ctrl-c",
 		Long: "Start the nodes of a topology, print their addresses, and keep them running until ctrl-c.\n" +
 			"With a COMMAND, run that instead, and exit with its status.\n" +
-			"Afterwards, warn of lost acked writes, broken rules and faults that met nothing.\n" +
-			"Only --strict repairs faults to look for the writes, and only if the command has passed.\n" +
+			"Even if it passes, exit with 1 after a lost acked write, a broken rule, or a fault on a link or client\n" +
+			"that doesn't exist. If faults keep up from judging the writes, it repairs them first.\n" +
 			"With --dir, the subfolder before-repair keeps the data that such a repair may have erased.\n\n" +
 			programHelp + "\n\n" + topologyHelp,
 		Example: "  redislab up sentinel:3,2\n  redislab up sentinel --speed 10 -- pytest\n  redislab up cluster --fixture\n" +
@@ -77,7 +77,7 @@ func upCommand(root *settings) *cobra.Command {
 	flags.BoolVar(&f.asJSON, "json", false, "print the addresses as JSON, without starting the control API")
 	flags.BoolVar(&f.asFixture, "fixture", false, "print one line of JSON when the lab is ready, and end with the parent process")
 	flags.BoolVar(&f.control.Strict, "strict", false,
-		"exit with status 1 after such a warning, and let check fail if a fault met nothing")
+		"also fail, and let check fail, if a fault met nothing")
 	flags.StringVar(&f.control.Listen, "listen", "",
 		"`HOST:PORT` of the control API (default: a free port on loopback).\n"+
 			"With :7400, other machines reach the API there, and the nodes from port 7401")

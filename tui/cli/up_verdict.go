@@ -2,6 +2,7 @@ package cli
 
 import (
 	"io"
+	"slices"
 
 	"redislab/lab/control"
 	"redislab/lab/say"
@@ -14,7 +15,7 @@ import (
 func (f *upFlags) controlOptions(w io.Writer) control.Options {
 	o := f.control
 	o.KeepChecks, o.TrustChecks = f.program != nil, f.program != nil
-	o.InspectBeforeReset = !o.Strict
+	o.ReadsFirst = true
 	o.KeptCopy = func(folder string) {
 		printLine(w, say.Sprintf(o.Lang, "redislab: the check's repair may have erased data; the earlier data is in %s",
 			"redislab: 检查时的修复可能清除了数据；之前的数据已保存到 %s", resp.EscapeControls(folder)))
@@ -24,7 +25,7 @@ func (f *upFlags) controlOptions(w io.Writer) control.Options {
 
 // finalChecks repairs the lab only if the result can still change the exit status.
 func (f *upFlags) finalChecks(w io.Writer, s *control.Server, programStatus int) (control.Checks, error) {
-	if !f.control.Strict || programStatus != exitOK {
+	if programStatus != exitOK {
 		return s.Inspect(f.ctx)
 	}
 	stop := headless.StartProgress(w, func() string {
@@ -46,7 +47,11 @@ func (f *upFlags) checkProgram(w io.Writer, s *control.Server, programStatus int
 		printFinding(verdict.Failed, failure)
 	}
 	for _, slip := range checks.Slips {
-		printFinding(verdict.NotJudged, slip)
+		if slices.Contains(checks.Mistakes, slip) {
+			printFinding(verdict.NotJudged, slip)
+		} else {
+			printLine(w, say.Sprintf(lang, "redislab: warning: %s", "redislab: 警告：%s", slip))
+		}
 	}
 	if err != nil && f.ctx.Err() != nil {
 		err = say.Errorf("interrupted while looking for acknowledged writes", "查找已确认的写入时被中断")
@@ -54,17 +59,9 @@ func (f *upFlags) checkProgram(w io.Writer, s *control.Server, programStatus int
 	if err != nil {
 		printFinding(verdict.NotJudged, say.In(lang, err))
 	}
-	switch {
-	case programStatus != exitOK, checks.Verdict == verdict.Passed && err == nil:
-		return programStatus
-	case f.control.Strict:
+	hasPassed := len(checks.Failures) == 0 && len(checks.Mistakes) == 0 && err == nil
+	if programStatus == exitOK && !hasPassed {
 		return exitFailed
-	case len(checks.Failures)+len(checks.Slips) == 0: // with --strict, the writes may turn out to be safe
-		printLine(w, say.Sprintf(lang, "redislab: add --strict to let up repair the faults and look for the writes",
-			"redislab: 加上 --strict 后，up 会先修复故障，再查找这些写入"))
-		return exitOK
 	}
-	printLine(w, say.Sprintf(lang, "redislab: add --strict to make this an exit status of 1",
-		"redislab: 加上 --strict 后，这种情况的退出状态为 1"))
-	return exitOK
+	return programStatus
 }

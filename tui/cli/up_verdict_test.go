@@ -24,12 +24,9 @@ func TestUpKeepsTheDataAsTheCommandLeftIt(t *testing.T) {
 		flags, then string
 		status      int
 	}{
-		{"", "exit 0", exitOK},
-		{"--strict", "redislab ctl reset; exit 7", 7},
+		{"", "redislab ctl reset; exit 7", 7},
+		{"", "redislab ctl pause node-2; redislab ctl restart node-1", exitFailed},
 		{"--strict", "exit 7", 7},
-		{"", "exit 7", 7},
-		{"", "redislab ctl reset; exit 0", exitOK},
-		{"", "redislab ctl pause node-2; redislab ctl restart node-1", exitOK},
 	}) {
 		t.Run(c.flags+" "+c.then, func(t *testing.T) {
 			dir := t.TempDir()
@@ -49,7 +46,7 @@ func TestUpKeepsTheDataAsTheCommandLeftIt(t *testing.T) {
 	}
 }
 
-func TestStrictUpCopiesTheDataBeforeItRepairs(t *testing.T) {
+func TestUpCopiesTheDataBeforeItRepairs(t *testing.T) {
 	dir := t.TempDir()
 	run := func(args, script string) (status int, output string) {
 		cmd := shellInLab(t, args, script)
@@ -59,7 +56,7 @@ func TestStrictUpCopiesTheDataBeforeItRepairs(t *testing.T) {
 	}
 	const script = writeAndKillMaster + "redislab ctl pause node-2; rm -f kept/node-1/dump.rdb"
 	for _, folder := range []string{"kept/before-repair", "kept/before-repair-2"} {
-		status, output := run("up one-to-one --strict --dir kept", script)
+		status, output := run("up one-to-one --dir kept", script)
 		if status != exitFailed || !strings.Contains(output, folder+"\n") || !strings.Contains(output, "lost 1 of 1") {
 			t.Errorf("status %d:\n%s\nwant %d, the loss and %s", status, output, exitFailed, folder)
 		}
@@ -75,20 +72,25 @@ func TestStrictUpCopiesTheDataBeforeItRepairs(t *testing.T) {
 	}
 }
 
-func TestUpRepairsATemporaryLabOnlyIfStrict(t *testing.T) {
-	testset.All.Only(t)
+func TestUpExitsAsItsVerdictSays(t *testing.T) {
 	const twoTests = writeAndKillMaster + "redislab ctl reset; " + writeAndKillMaster + "redislab ctl reset"
-	for _, c := range []struct {
+	const safeWrite = "redislab ctl @node-1 set order:1 tea; redislab ctl acked order:1; "
+	for _, c := range testset.Variants(5, []struct {
 		flags, script string
 		status        int
 		want          string
 	}{
-		{"", twoTests, exitOK, "not judged: looking for acknowledged writes: they could still be lost"},
-		{"--lang zh", twoTests, exitOK, "它们仍可能丢失"},
-		{"--strict", twoTests, exitFailed, "failed: lost 2 of 2"},
-		{"--strict", writeAndKillMaster, exitFailed, "failed: lost 1 of 1"},
-		{"--strict", writeAndKillMaster + "exit 7", 7, "they could still be lost"},
-	} {
+		{"", "redislab ctl acked order:1", exitFailed, "failed: lost 1 of 1"},
+		{"", "redislab ctl acked order:1; ! redislab ctl check", exitOK, "lost 1 of 1"},
+		{"", "redislab ctl cut node-1 node-2 bus", exitFailed, "not judged: "},
+		{"", "redislab ctl cut node-1 node-2 bus; redislab ctl check || echo refused >&2", exitFailed, "refused"},
+		{"", "redislab ctl resume node-1", exitOK, "redislab: warning: "},
+		{"--strict", "redislab ctl resume node-1", exitFailed, "not judged: "},
+		{"", safeWrite + "redislab ctl pause node-1", exitOK, ""},
+		{"", twoTests, exitFailed, "failed: lost 2 of 2"},
+		{"", writeAndKillMaster, exitFailed, "failed: lost 1 of 1"},
+		{"--lang zh", writeAndKillMaster + "exit 7", 7, "它们仍可能丢失"},
+	}) {
 		status, _, errOut := runProgram(t, shellInLab(t, "up one-to-one "+c.flags, c.script))
 		if status != c.status || !strings.Contains(errOut, c.want) || strings.Contains(errOut, "before-repair") {
 			t.Errorf("%s -- %s: status %d:\n%s\nwant %d and %q", c.flags, c.script, status, errOut, c.status, c.want)
@@ -102,7 +104,7 @@ func TestUpSaysWhatBefallsKeptData(t *testing.T) {
 		script, want string
 		status       int
 	}{
-		{writeAndKillMaster, "", exitOK},
+		{"redislab ctl @node-1 set order:1 tea; redislab ctl wait-ready; redislab ctl kill node-1", "", exitOK},
 		{"redislab ctl @master get order:1", "the master starts with that data\ntea\n", exitOK},
 		{"redislab ctl fill-disk node-1", "node-1 couldn't save its data", exitFailed},
 		{"redislab ctl fill-disk node-2; exit 7", "node-2 couldn't save its data", 7},

@@ -65,6 +65,13 @@ func PrintJUnit(w io.Writer, s Summary, lang kit.Lang) error {
 		}
 		report.Suites = append(report.Suites, suite)
 	}
+	if s.interrupted && report.Errors == 0 { // between two lessons
+		rest := junitSuite{Name: "redislab", junitCounts: junitCounts{Tests: 1, Errors: 1, Time: "0"}}
+		reason := say.Sprintf(lang, "interrupted: not everything was run", "已中断：有些内容没有运行")
+		rest.Cases = []junitCase{{Name: "run", Class: rest.Name, Error: &junitReason{reason, reason}}}
+		report.count(rest.Cases[0])
+		report.Suites = append(report.Suites, rest)
+	}
 	return report.print(w)
 }
 
@@ -144,7 +151,7 @@ func junitCases(l LessonResult, lang kit.Lang) (cases []junitCase) {
 	case l.Error != "" && !explained:
 		first, _, _ := strings.Cut(l.Error, "\n")
 		whole.Error = &junitReason{first, l.Error}
-	case len(l.Doubts) > 0 && l.Status == "failed" && l.Passed == l.Checks: // because of Options.Strict
+	case len(l.Doubts) > 0 && l.Status == "failed" && l.Passed == l.Checks:
 		whole.Failure = &junitReason{l.Doubts[0], strings.Join(l.Doubts, "\n") + l.background(lang)}
 	case len(l.Doubts) > 0, l.missedScenario():
 		whole.Skipped = &junitReason{Message: strings.Join(l.scenarioNotes(lang), "; ")}

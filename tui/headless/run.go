@@ -21,7 +21,7 @@ type Options struct {
 	Scenarios     []play.Script // run after the lessons
 	Runs          int           // of each scenario; 0 means once
 	Seed          uint64        // of a scenario's first run, for Repeat
-	Strict        bool          // a scenario that is not judged fails, even if no expect line does
+	Strict        bool          // a replay fails too
 	Mode          kit.Mode
 	Lang          kit.Lang
 	LessonTimeout time.Duration // for each lesson, in real time; 0 means none
@@ -98,7 +98,8 @@ type LessonResult struct {
 	Stopped  bool              `json:"-"`                  // by a signal or the timeout
 
 	timedOut bool
-	run      int // its number among several runs of a scenario; 0 for a single one
+	isReplay bool // a scenario with neither an expect line nor a command
+	run      int  // its number among several runs of a scenario; 0 for a single one
 
 	measureLabels []string // the keys of Measures that people see, sorted
 }
@@ -170,7 +171,7 @@ func Run(ctx context.Context, o Options) Summary {
 			s.addTo(&l, o)
 			l = withoutSecrets(l, s.Script)
 		}
-		if note := took.report.Overload.Note(l.Verdict == verdict.Passed || l.checkedNothing()).In(o.Lang); note != "" {
+		if note := took.report.Overload.Note(l.Verdict == verdict.Passed || l.wasReplayed()).In(o.Lang); note != "" {
 			l.Overload = &OverloadFigures{took.report.Overload.Delay.Milliseconds(), note}
 		}
 		l.Seconds, sum.Abandoned = time.Since(began).Seconds(), took.abandoned

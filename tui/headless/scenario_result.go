@@ -91,14 +91,43 @@ func (s *scenarioRun) addTo(l *LessonResult, o Options) {
 		l.Played = append(l.Played, line.String())
 	}
 	l.addFigures(res, o.Lang)
-	l.doubtFaults(res, s.Scenario.IsFromSearch, o.Lang)
-	if l.checkedNothing() {
-		l.doubt(say.Sprintf(o.Lang, "nothing was checked: add a line such as \"expect no lost writes\" or \"expect outage under 10s\" to %s",
-			"没有检查任何内容：请在 %s 中加一行，例如 \"expect no lost writes\" 或 \"expect outage under 10s\"", l.File))
+	l.isReplay = s.Program == nil && len(s.Scenario.Expectations()) == 0
+	if l.isReplay {
+		l.judgeReplay(res, o)
+		return
 	}
-	if o.Strict && l.Verdict != verdict.Passed {
+	l.doubtFaults(res, s.Scenario.IsFromSearch, o.Lang)
+	if len(l.Doubts) > 0 {
 		l.Status = "failed"
 	}
+}
+
+// judgeReplay fails a replay unless each line was played, and has named something that exists. Its verdict is never
+// a pass.
+func (l *LessonResult) judgeReplay(res play.Result, o Options) {
+	for _, r := range res.Refused {
+		if r.IsFault() && !r.Struck {
+			l.doubt(refusedFault(r).In(o.Lang))
+		}
+	}
+	for _, e := range res.Faults {
+		if e.IsMistake() {
+			l.doubt(e.Problem.In(o.Lang))
+		}
+	}
+	if len(l.Doubts) > 0 || o.Strict {
+		l.Status = "failed"
+	}
+	if l.Error != "" || l.Status == "skipped" {
+		return
+	}
+	l.doubt(say.Sprintf(o.Lang,
+		`this is a replay, so nothing was checked: add a line such as "expect no lost writes" to %s`,
+		`这只是一次重放，没有检查任何内容：请在 %s 中加一行，例如 "expect no lost writes"`, l.File))
+}
+
+func refusedFault(r lab.Refusal) say.Text {
+	return say.Textf("the fault in line %d was refused, so it wasn't tested", "第 %d 行的故障被拒绝，因此没有测试到", r.Number)
 }
 
 // doubtFaults records the lines that may have tested nothing.
@@ -107,7 +136,7 @@ func (l *LessonResult) doubtFaults(res play.Result, isFromSearch bool, lang kit.
 		switch {
 		case r.Struck:
 		case r.IsFault():
-			l.doubt(say.Sprintf(lang, "the fault in line %d was refused, so it wasn't tested", "第 %d 行的故障被拒绝，因此没有测试到", r.Number))
+			l.doubt(refusedFault(r).In(lang))
 		case r.IsUnanswered && !isFromSearch:
 			l.doubt(say.Sprintf(lang, "the command in line %d got no reply", "第 %d 行的命令没有得到回复", r.Number))
 		}
@@ -167,10 +196,8 @@ func (l *LessonResult) addFigures(res play.Result, lang kit.Lang) {
 	l.addLoadMeasures(append(slices.Clip(res.Loads), load), lang) // load has the writes as they were read back
 }
 
-// checkedNothing reports whether l is a scenario that ran without any check.
-func (l LessonResult) checkedNothing() bool {
-	return l.File != "" && l.Checks == 0 && l.Status == "passed"
-}
+// wasReplayed reports whether l is a replay that has done all that a replay must.
+func (l LessonResult) wasReplayed() bool { return l.isReplay && l.Status == "passed" }
 
 // noticeableMillis is the wait from which a write that worked is worth a note.
 const noticeableMillis = 250

@@ -2,6 +2,7 @@ package headless_test
 
 import (
 	"bytes"
+	"context"
 	"encoding/xml"
 	"fmt"
 	"slices"
@@ -131,23 +132,44 @@ func TestJUnitOfLessons(t *testing.T) {
 	wantJUnit(t, sum, "bad/set: k is v failure", "bad/rest: k is v skipped", "bad/rest: k is v skipped", "real/run skipped")
 }
 
-func TestStrictFailsWhatIsNotJudged(t *testing.T) {
-	for lines, want := range map[string]verdict.Verdict{
-		"1s kill node-2": verdict.NotJudged,
-		"1s @sentinel-1 SENTINEL FAILOVER typo\nexpect no lost writes": verdict.NotJudged,
-		"1s @node-2 SET k v\nexpect no lost writes":                    verdict.Passed,
-		"1s @node-2 DEBUG SLEEP 6\nexpect no lost writes":              verdict.Passed,
+func TestStatusFollowsTheVerdict(t *testing.T) {
+	for _, c := range []struct {
+		lines    string
+		want     verdict.Verdict
+		isReplay bool // that is played in full
+	}{
+		{"1s @sentinel-1 SENTINEL FAILOVER typo\nexpect no lost writes", verdict.NotJudged, false},
+		{"1s @node-2 SET k v\nexpect no lost writes", verdict.Passed, false},
+		{"1s @node-2 DEBUG SLEEP 6\nexpect no lost writes", verdict.Passed, false},
+		{"1s kill node-2\n2s @node-2 GET k", verdict.NotJudged, true},
+		{"1s cut node-2 node-3", verdict.NotJudged, true},
+		{"1s cut node-1 node-2 bus", verdict.NotJudged, false},
+		{"1s isolate client-shop", verdict.NotJudged, false},
+		{"1s @sentinel-1 SENTINEL FAILOVER typo", verdict.NotJudged, false},
 	} {
 		for _, strict := range []bool{false, true} {
-			sum, out := runScenario(t, "topology sentinel enable-debug-command=yes\n"+lines, func(o *headless.Options) { o.Strict = strict })
+			text := "topology sentinel enable-debug-command=yes\n" + c.lines
+			sum, out := runScenario(t, text, func(o *headless.Options) { o.Strict = strict })
 			var report bytes.Buffer
-			err := headless.PrintJUnit(&report, sum, kit.En)
-			wantOK := !strict || want == verdict.Passed
-			if err != nil || sum.Verdict != want || sum.OK != wantOK || strings.Contains(report.String(), "<failure") == wantOK {
-				t.Errorf("strict %v: verdict = %s, OK = %v, %v; want %s, %v:\n%s%s", strict, sum.Verdict, sum.OK, err, want, wantOK, out, &report)
+			if err := headless.PrintJUnit(&report, sum, kit.En); err != nil {
+				t.Fatal(err)
+			}
+			wantOK := c.want == verdict.Passed || (c.isReplay && !strict)
+			if sum.Verdict != c.want || sum.OK != wantOK || strings.Contains(report.String(), "<failure") == wantOK {
+				t.Errorf("%s\nstrict %v: verdict = %s, OK = %v; want %s, %v:\n%s%s",
+					c.lines, strict, sum.Verdict, sum.OK, c.want, wantOK, out, &report)
+			}
+			if c.isReplay && !strict {
+				wantInOutput(t, out, "this is a replay", "0 not judged, 1 replayed")
 			}
 		}
 	}
+}
+
+func TestJUnitOfARunThatWasInterruptedEarlyHasAnError(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	wantJUnit(t, headless.Run(ctx, headless.Options{Lessons: []kit.Exercise{{ID: "unrun"}}}), "redislab/run error")
 }
 
 func TestSeriesNamesTheFailingSeeds(t *testing.T) {
@@ -170,7 +192,7 @@ func TestFiguresFollowSlots(t *testing.T) {
 	}
 }
 
-func TestEmptyFaultsChangeOnlyAStrictStatus(t *testing.T) {
+func TestEmptyFaultsFailAScenario(t *testing.T) {
 	const replicas, check = "topology one-to-many\n", "\nexpect node-1 is master"
 	const reshard = "topology cluster:3,0\n1s reshard 100 node-1 node-2 over 5s &\n"
 	for text, doubt := range map[string]string{
@@ -181,14 +203,15 @@ func TestEmptyFaultsChangeOnlyAStrictStatus(t *testing.T) {
 		replicas + "1s @node-2 CLIENT KILL TYPE normal":                 "changed nothing",
 		replicas + "1s @node-1 CLIENT KILL TYPE normal":                 "",
 
-		replicas + "1s cut node-3 node-1\n1s cut node-3 node-2":     "",
-		lab.SearchHeader + "\n" + replicas + "1s cut node-2 node-3": "",
-		reshard + "2s kill node-2\n3s restart node-2\n9s end":       "",
+		replicas + "1s cut node-3 node-1\n1s cut node-3 node-2":           "",
+		lab.SearchHeader + "\n" + replicas + "1s cut node-2 node-3":       "",
+		lab.SearchHeader + "\n" + replicas + "1s lose-reply node-1 LPUSH": "",
+		reshard + "2s kill node-2\n3s restart node-2\n9s end":             "",
 	} {
 		for _, isStrict := range []bool{false, true} {
 			sum, out := runScenario(t, text+check, func(o *headless.Options) { o.Strict = isStrict })
 			got := sum.Lessons[0]
-			if (got.Verdict == verdict.Passed) != (doubt == "") || (got.Status == "failed") != (doubt != "" && isStrict) {
+			if (got.Verdict == verdict.Passed) != (doubt == "") || (got.Status == "failed") != (doubt != "") {
 				t.Errorf("%s\nstrict = %v: verdict %s, status %s:\n%s", text, isStrict, got.Verdict, got.Status, out)
 			}
 			wantInOutput(t, out, doubt)

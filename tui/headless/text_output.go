@@ -52,6 +52,10 @@ func endingText(l LessonResult, lang kit.Lang) string {
 		}
 		fmt.Fprintf(&b, "  %s%s\n", label, strings.ReplaceAll(l.Error, "\n", "\n    "))
 	}
+	if l.wasReplayed() {
+		b.WriteString(say.Sprintf(lang, "  replayed in %.1fs\n", "  重放完成，用时 %.1f 秒\n", l.Seconds))
+		return resp.EscapeControls(b.String())
+	}
 	fmt.Fprintf(&b, "  "+i18n.RunLessonResultFmt.For(l.Checks).In(lang)+"\n", l.Verdict.In(lang), l.Passed, l.Checks, l.Seconds)
 	return resp.EscapeControls(b.String())
 }
@@ -115,26 +119,19 @@ func PrintSummary(w io.Writer, s Summary, lang kit.Lang) {
 		word = say.Sprintf(lang, "finished, but the command ended before the scenario", "已完成，但命令比场景先结束")
 	} else if s.Refused > 0 {
 		word = say.Sprintf(lang, "finished with refused commands (%d)", "已完成，但有 %d 条命令被拒绝", s.Refused)
-	} else if !slices.ContainsFunc(s.Lessons, func(l LessonResult) bool { return !l.checkedNothing() }) {
+	} else if !slices.ContainsFunc(s.Lessons, func(l LessonResult) bool { return !l.wasReplayed() }) {
 		word = say.Sprintf(lang, "finished, but nothing was checked", "已完成，但没有检查任何内容")
-	} else if s.Verdict != verdict.Passed {
-		word = say.Sprintf(lang, "finished, but not everything was judged", "已完成，但有内容无法判定")
 	}
 	where := s.Backend
 	if s.Server != "" {
 		where += " (" + s.Server + ")"
 	}
 	if hasScenarios {
-		counts := map[verdict.Verdict]int{}
-		for _, one := range s.Lessons {
-			counts[one.Verdict]++
-		}
 		for _, series := range s.Series {
 			fmt.Fprintln(w, series.text(lang))
 		}
-		fmt.Fprintln(w, say.Sprintf(lang, "%s: on %s: %d passed, %d failed, %d not judged; checks %d/%d; %.1fs",
-			"%s：后端 %s，%d 个通过，%d 个未通过，%d 个无法判定；检查 %d/%d；%.1f 秒",
-			word, where, counts[verdict.Passed], counts[verdict.Failed], counts[verdict.NotJudged], s.Score.Passed, s.Score.Total, s.Seconds))
+		fmt.Fprintln(w, say.Sprintf(lang, "%s: on %s: %s; checks %d/%d; %.1fs", "%s：后端 %s，%s；检查 %d/%d；%.1f 秒",
+			word, where, s.verdictCounts().In(lang), s.Score.Passed, s.Score.Total, s.Seconds))
 		return
 	}
 	if slices.ContainsFunc(s.Lessons, LessonResult.wasInterrupted) { // only the JSON counts that lesson as failed
@@ -142,4 +139,28 @@ func PrintSummary(w io.Writer, s Summary, lang kit.Lang) {
 	}
 	fmt.Fprintf(w, i18n.RunSummary.For(s.Passed).In(lang)+"\n",
 		word, s.Mode, where, s.Passed, s.Failed, s.Skipped, s.Score.Passed, s.Score.Total, s.Seconds)
+}
+
+// verdictCounts says how the scenarios and lessons have ended.
+func (s Summary) verdictCounts() say.Text {
+	counts, replays, skips := map[verdict.Verdict]int{}, 0, 0
+	for _, l := range s.Lessons {
+		switch {
+		case l.wasReplayed():
+			replays++
+		case l.Status == "skipped":
+			skips++
+		default:
+			counts[l.Verdict]++
+		}
+	}
+	text := say.Textf("%d passed, %d failed, %d not judged", "%d 个通过，%d 个未通过，%d 个无法判定",
+		counts[verdict.Passed], counts[verdict.Failed], counts[verdict.NotJudged])
+	if replays > 0 {
+		text = say.Textf("%s, %d replayed", "%s，%d 个仅重放", text, replays)
+	}
+	if skips > 0 {
+		text = say.Textf("%s, %d skipped", "%s，%d 个跳过", text, skips)
+	}
+	return text
 }

@@ -171,10 +171,13 @@ func (h *History) Writes() []Write {
 	return slices.Clip(h.writes)
 }
 
+// String returns the write as it was reported.
+func (w Write) String() string { return strings.Join(w, " ") }
+
 // Missing returns the names of the writes for which has returns false. It stops at the first error.
 func Missing(writes []Write, has func(Write) (bool, error)) (lost []string, err error) {
 	for _, w := range writes {
-		name := strings.Join(w, " ")
+		name := w.String()
 		there, err := has(w)
 		if err != nil {
 			return lost, say.Errorf("looking for the acknowledged write %s: %w", "查找已确认的写入 %s：%w", name, err)
