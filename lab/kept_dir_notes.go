@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"redislab/lab/internal/holdings"
 	"redislab/lab/internal/keptdir"
@@ -86,10 +87,16 @@ func leaveNote(n *Node, f farewell) {
 	}
 	ending.Memory.IsWritable = seen.Role != Master && (acceptsOwnWrites(n, f.words) || wasWritable(n))
 	ending.MayHaveOwnWrites = seen.Role != Master && n.writeAccess.MayHaveChanged()
+	ending.MaySkipWrites = seen.Role != Master && hasPeerOfOtherVersion(n)
 	if n.process.Restarts() == 0 { // after a restart, its memory may lack what it had served
 		ending.Served = n.lab.starting.keptData.Served(n.ID())
 	}
 	folder.WriteNote(ending)
+}
+
+func hasPeerOfOtherVersion(n *Node) bool {
+	own := n.Version()
+	return slices.ContainsFunc(n.lab.Nodes(), func(o *Node) bool { return !o.spec.Sentinel && o.Version() != own })
 }
 
 // beginLastSaves notes what the lab's own commands at the end would hide, and what the nodes that have ended had.

@@ -261,6 +261,37 @@ func TestHistoryDoesNotExcuseAReplicaThatWasWritable(t *testing.T) {
 	})
 }
 
+func TestADriftedReplicaExcusesNoValueOfItsMaster(t *testing.T) {
+	const (
+		swapped   = "nodes\nnode node-2 master\nnode node-1 replica-of=node-2"
+		overtake  = "@node-1 SET z 1; wait 1s; kill node-1"
+		keepsFile = `…node-1 had data that the masters lack, in dump.rdb (with another value: "k")…`
+	)
+	skipWrite := []keptRun{
+		{topology: "one-to-one speaks=7.0", script: "@node-1 HSET k f old; wait 1s"},
+		{topology: "one-to-one node-1.speaks=8.0 node-2.speaks=7.0", script: "@node-1 HSETEX k FIELDS 1 g new; wait 1s"},
+	}
+	for name, runs := range map[string][]keptRun{
+		"own write": {
+			{topology: "one-to-one replica-read-only=no", script: "@node-1 SET k v; wait 1s; @node-2 SET k own"},
+			{topology: "one-to-one", script: overtake, notice: "node-2 had data…"},
+			{topology: "one-to-one", notice: keepsFile},
+		},
+		"skipped write": append(skipWrite,
+			keptRun{topology: "one-to-one", script: overtake}, keptRun{topology: "one-to-one", notice: keepsFile}),
+		"skipped write, other roles": append(skipWrite, keptRun{topology: swapped, notice: keepsFile}),
+	} {
+		t.Run(name, func(t *testing.T) {
+			inproc.Bubble(t, func(t *testing.T) {
+				dir := t.TempDir()
+				for _, r := range runs {
+					r.play(t, dir)
+				}
+			})
+		})
+	}
+}
+
 func TestMomentDoesNotSilentlyReplaceKeptData(t *testing.T) {
 	inproc.Bubble(t, func(t *testing.T) {
 		dir := keptRun{topology: "single", script: "@node-1 SET k v"}.play(t, t.TempDir())

@@ -29,6 +29,7 @@ type dataSet struct {
 	isRestored       bool // somebody has put it in the place of the later snapshot that the node had saved
 	hasExactCount    bool // a snapshot has counted its keys
 	mayHaveOwnWrites bool // which no history has
+	mayHaveDrifted   bool // see note
 	sum              fingerprint
 }
 
@@ -94,6 +95,7 @@ func (s *dataSet) learnFrom(n note) {
 		s.isRestored = s.ID == n.Memory.ID || s.ID == n.Memory.FormerID
 	}
 	s.IsWritable, s.mayHaveOwnWrites = n.Memory.IsWritable, n.MayHaveOwnWrites
+	s.mayHaveDrifted = n.MayHaveDrifted
 }
 
 // dataSets returns all data in a folder, whatever a node's settings make of it.

@@ -122,10 +122,16 @@ func (j *judge) compare(s *dataSet) doubt {
 		maps.DeleteFunc(wanted, func(key holdings.Key, _ holdings.Summary) bool { return !key.IsLibrary() })
 	}
 	gap, err := holdings.Compare(wanted, lists.Map(j.masters, master.contents), j.Now)
-	// Any later set that is served explains other values. It doesn't explain missing keys, since it may come from a
+	// A later set that is served explains other values. It doesn't explain missing keys, since it may come from a
 	// replica that has evicted them, or has never got them.
-	if includeByHistory(lists.Map(j.served, func(o *dataSet) holdings.Copy { return o.Copy }), s) {
-		gap.Different, gap.Unknown = nil, nil
+	for _, later := range j.served {
+		if later.mayHaveDrifted || !includeByHistory([]holdings.Copy{later.Copy}, s) {
+			continue
+		}
+		gap.Unknown = nil
+		if later.Offset > s.Offset { // otherwise no command can have changed them
+			gap.Different = nil
+		}
 	}
 	if err == nil && !gap.IsEmpty() && j.silent != "" {
 		err = say.Errorf("%s does not answer", "%s 没有响应", j.silent)

@@ -32,6 +32,9 @@ type note struct {
 	Earlier []fingerprint `json:"earlier,omitempty"`
 	// MayHaveOwnWrites means that a client may have made the replica writable for a while.
 	MayHaveOwnWrites bool `json:"may_have_own_writes,omitempty"`
+	// MayHaveDrifted means that the node may have other values than its history gives, from this run or an earlier
+	// one. A partial resync doesn't correct those.
+	MayHaveDrifted bool `json:"may_have_drifted,omitempty"`
 }
 
 // describesAOF reports whether an append-only file is still the one that had the memory.
@@ -56,12 +59,15 @@ type Ending struct {
 	Served   []Stamp // see Start.Served; none if the node has restarted since
 
 	MayHaveOwnWrites bool // although Memory isn't known to be writable
+	MaySkipWrites    bool // it is a replica, and may not know all commands of its master
 }
 
 // WriteNote records a node's ending. If f.UsesAOF, the append-only file must have the memory. Without the note, the
 // next start is only more careful, so there is no error.
 func (f Folder) WriteNote(e Ending) {
 	n := note{Version: noteVersion, Memory: e.Memory, MayHaveOwnWrites: e.MayHaveOwnWrites}
+	driftsNow := e.Memory.IsWritable || e.MayHaveOwnWrites || e.MaySkipWrites
+	n.MayHaveDrifted = driftsNow || f.readNote().MayHaveDrifted
 	var aofParts []string
 	if f.UsesAOF {
 		aofParts, _ = f.LoadedNames(f.fs()) // a broken manifest keeps the node from starting
