@@ -82,7 +82,7 @@ func (r *Repeats) Has(e view.Event, text say.Text) bool {
 func eventLines(events []view.Event, nameAt func(addr string) string) (lines []view.StoryLine) {
 	var repeats Repeats
 	mayNeedHealing := false
-	for _, e := range events {
+	for _, e := range withLoggedRoles(events) {
 		line := view.StoryLine{At: e.At, Seq: e.Seq, Kind: view.StoryEvent, Text: DescribeEvent(e, nameAt)}
 		switch {
 		case e.Kind == view.EventHealed && !mayNeedHealing:
