@@ -3,6 +3,8 @@ package netfault
 import (
 	"context"
 	"io"
+	"iter"
+	"maps"
 	"math/rand/v2"
 	"net"
 	"net/netip"
@@ -58,7 +60,7 @@ type Fabric struct {
 	powerMu           sync.Mutex // orders changes of power; taken before mu
 	powerFollowers    []*Fabric  // see SharePower
 	silentInUserSpace atomic.Bool
-	keepAlives        keepAlives
+	clientSockets     clientSockets
 
 	commonPortsMu sync.Mutex
 	commonPorts   map[string]int // by group and by their number, see CommonPort
@@ -109,9 +111,7 @@ func (f *Fabric) Apply(r Rule) error {
 	defer f.mu.Unlock()
 	f.endRules(r.Replaces)
 	f.rules, f.meters[r] = append(f.rules, r), meter.At(f.openUnder(r))
-	for l := range f.linksNear(r) {
-		l.setEffect(f.effectOn(l.linkKey))
-	}
+	f.applyRulesTo(f.linksNear(r))
 	return nil
 }
 
@@ -138,10 +138,15 @@ func (f *Fabric) Rules() []Rule {
 	return slices.Clone(f.rules)
 }
 
-func (f *Fabric) updateLinks() {
-	for e, l := range f.links {
-		l.setEffect(f.effectOn(e))
-	}
+func (f *Fabric) updateLinks() { f.applyRulesTo(maps.Values(f.links)) }
+
+// applyRulesTo gives links the effect of the rules in force. The caller holds f.mu.
+func (f *Fabric) applyRulesTo(links iter.Seq[*link]) {
+	f.clientSockets.around(func() {
+		for l := range links {
+			l.setEffect(f.effectOn(l.linkKey))
+		}
+	})
 }
 
 func (f *Fabric) effectOn(e linkKey) rule.Effect {
@@ -300,6 +305,7 @@ func (f *Fabric) simulateHandshake(ctx context.Context, there, back rule.Effect,
 func (f *Fabric) Close() error {
 	f.cancel() // before the links work again: a dial that waits must not get through
 	f.Heal()
+	f.clientSockets.removeAll()
 	f.mu.Lock()
 	f.closed = true
 	held, open := f.reservedListeners, f.openConns

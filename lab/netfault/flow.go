@@ -38,7 +38,8 @@ type flow struct {
 	idleBuffers    *bufferPool  // where queued goes while it is empty; nil to keep it
 	lastDueAt      time.Time    // when the latest chunk is due; no later one may overtake it
 	writeErr       error        // the error for writers when the reader is gone or the connection was lost
-	readErr        error        // see failNow
+	receivedAt     time.Time    // when the latest chunk arrived that was read or marked as received
+	acks           *ackWait     // nil unless the writer is a client in memory
 	isWriterClosed bool         // the writer has finished
 	isWriteWaiting bool         // a write waits for room, and others must wait behind it
 	dropsNextWrite bool         // the reader has closed in order, which a writer learns from the reset that answers its next bytes
@@ -56,6 +57,8 @@ type chunk struct {
 	isReady bool        // sent without any delay
 	isLost  bool        // dropped so often that TCP gives up when it is due, unless the link changes before
 	effect  rule.Effect // the condition of the link from which due and lost were derived
+
+	isReceived bool // in the reader's socket, where no fault reaches it; see markReceived
 }
 
 func newFlow(f *Fabric, l *link) *flow {
@@ -72,6 +75,7 @@ func (q *flow) wake() {
 }
 
 // push puts bytes on their way. While too many are under way, it waits until the deadline passes or closed is closed.
+// Whoever closes closed must wake the flow.
 func (q *flow) push(p []byte, d *deadline, closed <-chan struct{}) (int, error) {
 	return q.pushDelayed(p, 0, d, closed)
 }
@@ -88,6 +92,9 @@ func (q *flow) pushDelayed(p []byte, delay time.Duration, d *deadline, closed <-
 		}
 	}()
 	for !d.isExpired() {
+		if isClosed(closed) {
+			return written, os.ErrClosed
+		}
 		if err := q.writeError(); err != nil {
 			if q.dropsNextWrite && !q.isWriterClosed && written == 0 && len(p) <= maxBytesInFlight {
 				written, err = len(p), nil
@@ -105,8 +112,9 @@ func (q *flow) pushDelayed(p []byte, delay time.Duration, d *deadline, closed <-
 		if !q.isWriteWaiting {
 			q.isWriteWaiting, isFirstInLine = true, true
 		}
-		if q.link.watch(q); q.writeError() == nil && !q.await(d, closed) {
-			return written, os.ErrClosed
+		q.link.watch(q)
+		if q.writeError() == nil {
+			q.await(d)
 		}
 	}
 	return written, os.ErrDeadlineExceeded
@@ -131,7 +139,7 @@ func (q *flow) writeError() error {
 	if q.writeErr == nil {
 		return nil
 	}
-	if c, _ := q.link.state(); c.Cut {
+	if c, _ := q.link.state(); c.Cut || q.getsNoAcks() {
 		return nil
 	}
 	return q.writeErr
@@ -171,6 +179,10 @@ func (q *flow) enqueue(data []byte, end error, delay time.Duration) {
 	}
 	if cond.Cut {
 		q.link.watch(q) // so that PowerOn finds these bytes
+	}
+	if q.getsNoAcks() {
+		q.acks.start(q.clock)
+		q.dropsNextWrite = false // these bytes will cause the reset
 	}
 	if end != nil || q.hasArrived() {
 		q.changed.Broadcast()
@@ -213,7 +225,7 @@ func (q *flow) reschedule(now rule.Effect) {
 	var last time.Time
 	for i := range q.chunks {
 		c := &q.chunks[i]
-		if c.effect != now {
+		if c.effect != now && !c.isReceived {
 			wasHeld := q.beat != 0 && c.effect.Cut // otherwise all links would deliver at the instant of a heal
 			c.effect = now
 			if due, lost := q.arrivalTime(now, c.size); due.Before(c.dueAt) || wasHeld {
@@ -243,6 +255,7 @@ func (q *flow) closeWriter(end error) {
 }
 
 // closeReader ends the reader's side. Bytes under way are lost, and closeReader reports whether there were any.
+// A client's bytes that a cut holds back don't count: the reader's socket never had them.
 func (q *flow) closeReader(err error) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -253,20 +266,22 @@ func (q *flow) closeReader(err error) bool {
 	q.chunks, q.queued = nil, sparse.Queue{}
 	q.link.unwatch(q)
 	q.changed.Broadcast()
-	return left
+	isHeldBack := q.acks != nil && q.link.isSilent()
+	return left && !isHeldBack
 }
 
-// pop returns bytes that have arrived, or waits until some do.
+// pop returns bytes that have arrived, or waits until some do. Whoever closes closed must wake the flow.
 func (q *flow) pop(p []byte, d *deadline, closed <-chan struct{}) (int, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	for !d.isExpired() {
+		if isClosed(closed) { // first, because the peer answers a close with the end of its own stream
+			return 0, os.ErrClosed
+		}
 		if n, err := q.takeArrived(p); n > 0 || err != nil || len(p) == 0 {
 			return n, err
 		}
-		if !q.await(d, closed) {
-			return 0, os.ErrClosed
-		}
+		q.await(d)
 	}
 	return 0, os.ErrDeadlineExceeded
 }
@@ -277,6 +292,9 @@ func (q *flow) hasArrived() bool {
 		return false
 	}
 	head := &q.chunks[0]
+	if head.isReceived {
+		return true
+	}
 	if head.isReady && q.link.isHealthy.Load() {
 		return true
 	}
@@ -310,9 +328,6 @@ const maxIdleBuffer = 16 << 10
 
 // takeArrived moves the bytes that have arrived to p. It returns the end of the stream only when no bytes are before it.
 func (q *flow) takeArrived(p []byte) (n int, err error) {
-	if q.readErr != nil {
-		return 0, q.readErr
-	}
 	for q.hasArrived() {
 		head := &q.chunks[0]
 		if err = head.endErr; head.isLost {
@@ -323,6 +338,7 @@ func (q *flow) takeArrived(p []byte) (n int, err error) {
 		}
 		size := q.queued.Take(p[n:min(n+head.size, len(p))])
 		n, head.size = n+size, head.size-size
+		q.receivedAt = head.dueAt
 		if head.size == 0 && len(q.chunks) == 1 {
 			q.chunks = q.chunks[:0] // which keeps the room for the next one
 		} else if head.size == 0 {
@@ -344,23 +360,19 @@ func (q *flow) takeArrived(p []byte) (n int, err error) {
 func (q *flow) peek() (hasData bool, err error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.readErr == nil && !q.hasArrived() {
+	if !q.hasArrived() {
 		return false, nil
 	}
 	_, err = q.takeArrived(nil)
 	return err == nil, err
 }
 
-// await waits until the flow is woken or d expires. It returns false at once if closed is closed; whoever closes it must wake the flow.
-func (q *flow) await(d *deadline, closed <-chan struct{}) bool {
-	if isClosed(closed) {
-		return false
-	}
+// await waits until the flow is woken or d expires.
+func (q *flow) await(d *deadline) {
 	if d != nil {
 		d.flow.Store(q)
 	}
 	if !d.isExpired() {
 		q.changed.Wait()
 	}
-	return true
 }

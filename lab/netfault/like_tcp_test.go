@@ -15,6 +15,7 @@ import (
 	"golang.org/x/net/nettest"
 
 	"redislab/lab/clock"
+	"redislab/lab/internal/testkit"
 	"redislab/node/testset"
 )
 
@@ -182,4 +183,38 @@ func TestServerDeadlinesFollowTheMachinesClock(t *testing.T) {
 			wantReceived(t, accepted, "request")
 		})
 	}
+}
+
+func TestCloseEndsTheOwnersWaitingCalls(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := connect(t, NewMemory(clock.Wall{}, 1), ClientEnd, "m")
+		results := make(chan error, 2)
+		go func() {
+			_, err := p.dialed.Read(make([]byte, 1))
+			results <- err
+		}()
+		go func() {
+			_, err := p.dialed.Write(make([]byte, 2*maxBytesInFlight))
+			results <- err
+		}()
+		synctest.Wait()
+		testkit.Must(t, p.dialed.Close())
+		testkit.Must(t, p.accepted.Close())
+		for range 2 {
+			testkit.Equal(t, "outcome", outcomeOf(<-results), "closed")
+		}
+	})
+}
+
+// The calls of a connection that is closed may wake only after its peer has answered with the end of its own stream.
+func TestOwnCloseOutranksTheEndOfAFlow(t *testing.T) {
+	f := NewMemory(clock.Wall{}, 1)
+	q := newFlow(f, f.link(ClientEnd, "m", Client))
+	closed := make(chan struct{})
+	close(closed)
+	q.closeWriter(io.EOF)
+	_, err := q.pop(make([]byte, 1), nil, closed)
+	testkit.Equal(t, "read", err, os.ErrClosed)
+	_, err = q.push([]byte("x"), nil, closed)
+	testkit.Equal(t, "write", err, os.ErrClosed)
 }

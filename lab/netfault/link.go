@@ -42,6 +42,15 @@ func (l *link) state() (rule.Effect, <-chan struct{}) {
 	return l.effect, l.changed
 }
 
+// isSilent reports whether nothing gets through.
+func (l *link) isSilent() bool {
+	if l.isHealthy.Load() {
+		return false
+	}
+	effect, _ := l.state()
+	return effect.Cut || effect.Drop >= 1
+}
+
 // watch returns the link's condition, and has a flow woken when the condition next changes.
 func (l *link) watch(q *flow) rule.Effect {
 	l.mu.Lock()
@@ -68,9 +77,12 @@ func (l *link) setEffect(c rule.Effect) {
 		l.isHealthy.Store(c.IsZero())
 		close(l.changed)
 		l.changed = make(chan struct{})
-		watchers, l.watchers = l.watchers, nil
-		for _, q := range watchers {
-			q.isWatching = false
+		watchers = slices.Clone(l.watchers)
+		if !c.Cut { // otherwise PowerOn must still find the flows
+			l.watchers = nil
+			for _, q := range watchers {
+				q.isWatching = false
+			}
 		}
 	}
 	l.mu.Unlock()

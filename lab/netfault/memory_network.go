@@ -114,10 +114,9 @@ func (m *memNetwork) dial(ctx context.Context, f *Fabric, from string, to addrOw
 		ofClient, ofNode := mine.closed, theirs.closed // the buffers needn't outlive the connection
 		f.clients.Add(to.nodeID, func() bool { return !isClosed(ofClient) && !isClosed(ofNode) })
 	}
-	if o, _ := socket.OptionsOf(ctx); o.KeepAlive.Enable {
-		f.keepAlives.add(mine, o.KeepAlive)
-	}
 	if IsClient(from) {
+		options, _ := socket.OptionsOf(ctx)
+		f.clientSockets.add(mine, options.KeepAlive)
 		return memClientConn{mine}, nil
 	}
 	return mine, nil
@@ -215,11 +214,11 @@ func (c *memConn) WriteDelayed(p []byte, delay time.Duration) (int, error) {
 	if isClosed(c.closed) {
 		return 0, ioError("write", c, net.ErrClosed)
 	}
+	if c.hasReportedEnd.Load() {
+		return 0, ioError("write", c, syscall.EPIPE)
+	}
 	c.outbox.expect(len(p))
 	n, err := c.out.pushDelayed(p, delay, c.wd, c.closed)
-	if err != nil && isClosed(c.closed) {
-		err = net.ErrClosed
-	}
 	if syserr.Is(err, syscall.EPIPE) {
 		_, pending := c.in.peek()
 		if isFatal(pending) {
@@ -273,7 +272,7 @@ func (c *memConn) closeWith(with error) (first bool) {
 		close(c.closed)
 		c.in.link.open.Add(-1)
 		c.inbox.close()
-		c.fabric.keepAlives.remove(c)
+		c.fabric.clientSockets.remove(c)
 		unread := c.in.closeReader(syscall.EPIPE)
 		if unread {
 			with = syscall.ECONNRESET

@@ -20,7 +20,6 @@ func (f *Fabric) PowerOff(id string) {
 	f.silencePorts(id)
 	conns := f.connsOf(id)
 	f.mu.Unlock()
-	f.keepAlives.fail(id)
 	for _, other := range f.powerFollowers {
 		other.silentInUserSpace.Store(f.silentInUserSpace.Load())
 		other.PowerOff(id)
@@ -93,7 +92,11 @@ func (f *Fabric) PowerOn(id string) {
 	f.updateLinks()
 	f.mu.Unlock()
 	for _, c := range conns {
-		c.abort()
+		_, out := c.flows()
+		isBehindCut := slices.Contains(flows, out) && out.link.isSilent()
+		if !isBehindCut { // otherwise the flow delivers its reset when the link heals
+			c.abort()
+		}
 	}
 }
 
@@ -101,6 +104,15 @@ func (f *Fabric) PowerOn(id string) {
 func (q *flow) replaceByReset() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.chunks, q.queued, q.lastDueAt, q.isWriterClosed = nil, sparse.Queue{}, q.clock.Now(), true
+	q.chunks = q.chunks[:q.countReceived()]
+	size := 0
+	for _, c := range q.chunks {
+		size += c.size
+	}
+	received := make([]byte, size)
+	q.queued.Take(received)
+	q.queued = sparse.Queue{}
+	q.queued.WritePlain(received)
+	q.lastDueAt, q.isWriterClosed = q.clock.Now(), true
 	q.enqueue(nil, syscall.ECONNRESET, 0)
 }

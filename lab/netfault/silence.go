@@ -79,9 +79,10 @@ func (c *conn) silence(isOwnDial bool, ackDeadline time.Time) {
 	dropIncoming(c.TCPConn, true)
 }
 
-// SyscallConn fails without power, because a node that ends would send a FIN by shutting down the raw socket.
+// SyscallConn fails once a fault affects what the connection sends. A node that ends would shut down the raw socket,
+// and that FIN would go around the link.
 func (c *conn) SyscallConn() (syscall.RawConn, error) {
-	if c.fabric.IsPoweredOff(c.sender()) {
+	if c.writeFlow() != nil {
 		return nil, syscall.ENETDOWN
 	}
 	return c.TCPConn.SyscallConn()
