@@ -11,8 +11,8 @@ import (
 	"redislab/lab/netfault"
 )
 
-// Softening is a way in which the lab has made a fault milder, because a client would have stopped simulated time.
-// Its method Text says what a real network would have done.
+// Softening is a way in which the lab has made a fault milder, mostly because a client would have stopped simulated
+// time. Its method Text says what a real network would have done.
 type Softening = adopt.Softening
 
 // Softenings returns each way in which the lab has softened a fault. A test that passes logs them.
@@ -33,8 +33,10 @@ func (l *Lab) logSoftenings(t testing.TB) {
 	}
 }
 
-// keepTimeGoing adapts a dial to the libraries whose reconnects would stop simulated time.
+// keepTimeGoing adapts a dial to the libraries whose reconnects would stop simulated time, and has the connection
+// report its softenings.
 func (l *Lab) keepTimeGoing(ctx context.Context, end, addr string) (context.Context, error) {
+	ctx = socket.OnEarlyReset(ctx, func() { l.adopted.Softenings.Note(adopt.EarlyReset) })
 	dialer := simtime.CallingDialer()
 	n := l.nodeDialedAt(addr)
 	if n == nil {

@@ -81,6 +81,18 @@ func (all *clientSockets) around(changeLinks func()) {
 	}
 }
 
+// markEarlyResets marks the connections to a node that Linux wouldn't reset yet if the node had power again.
+func (all *clientSockets) markEarlyResets(nodeID string) {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	for c := range all.byConn {
+		if c.in.link.from == nodeID && c.noteEarlyReset != nil {
+			_, isUnacked := c.out.checkAcks()
+			c.isResetEarly.Store(!isUnacked)
+		}
+	}
+}
+
 // update brings a socket up to date, and gives it up if its probes have run out.
 func (all *clientSockets) update(s *clientSocket) {
 	c := s.conn

@@ -116,6 +116,7 @@ func (m *memNetwork) dial(ctx context.Context, f *Fabric, from string, to addrOw
 	}
 	if IsClient(from) {
 		options, _ := socket.OptionsOf(ctx)
+		mine.noteEarlyReset = socket.EarlyResetNote(ctx)
 		f.clientSockets.add(mine, options.KeepAlive)
 		return memClientConn{mine}, nil
 	}
@@ -181,6 +182,8 @@ type memConn struct {
 	closed        chan struct{}
 
 	hasReportedEnd atomic.Bool // see reportOnce
+	isResetEarly   atomic.Bool // its node has power again, and it has sent nothing that the node could reset
+	noteEarlyReset func()      // nil for nobody
 }
 
 func newMemConn(f *Fabric, local, remote net.Addr, in, out *flow) *memConn {
@@ -202,6 +205,9 @@ func (c *memConn) Read(p []byte) (int, error) {
 	c.inbox.beginRead()
 	n, err := c.in.pop(p, c.rd, c.closed)
 	err = c.reportOnce(err, io.EOF)
+	if c.isResetEarly.Load() && syserr.Is(err, syscall.ECONNRESET) {
+		c.noteEarlyReset()
+	}
 	c.inbox.endRead(n)
 	c.fabric.notifyTaps(c.in.link, c.inStream, p[:n])
 	return n, ioError("read", c, err)
@@ -217,6 +223,7 @@ func (c *memConn) WriteDelayed(p []byte, delay time.Duration) (int, error) {
 	if c.hasReportedEnd.Load() {
 		return 0, ioError("write", c, syscall.EPIPE)
 	}
+	c.isResetEarly.Store(false)
 	c.outbox.expect(len(p))
 	n, err := c.out.pushDelayed(p, delay, c.wd, c.closed)
 	if syserr.Is(err, syscall.EPIPE) {

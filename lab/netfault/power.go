@@ -82,6 +82,7 @@ func (f *Fabric) PowerOn(id string) {
 		}
 	}
 	f.mu.Unlock()
+	f.clientSockets.markEarlyResets(id)
 	for _, q := range flows {
 		q.replaceByReset()
 	}

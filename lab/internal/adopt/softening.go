@@ -7,7 +7,7 @@ import (
 	"redislab/lab/say"
 )
 
-// Softening is a way in which the lab makes a fault milder, to keep simulated time going.
+// Softening is a way in which the lab makes a fault milder, mostly to keep simulated time going.
 type Softening string
 
 // The softenings. The first is what Lab.SoftenedDials counts.
@@ -17,14 +17,15 @@ const (
 	SkippedDelay    Softening = "skipped-delay"
 	SlowedRedials   Softening = "slowed-redials"
 	SkippedRedials  Softening = "skipped-redials"
+	EarlyReset      Softening = "early-reset"
 )
 
 // NumSoftenings is how many there are.
-const NumSoftenings = 5
+const NumSoftenings = 6
 
 // AllSoftenings returns the softenings in the order of reports.
 func AllSoftenings() [NumSoftenings]Softening {
-	return [...]Softening{FailedDial, FailedHandshake, SkippedDelay, SlowedRedials, SkippedRedials}
+	return [...]Softening{FailedDial, FailedHandshake, SkippedDelay, SlowedRedials, SkippedRedials, EarlyReset}
 }
 
 // Text says what the lab has done, and what a real network would do.
@@ -50,6 +51,10 @@ func (s Softening) Text() say.Text {
 		return say.Textf("A go-redis client that wasn't passed to Lab.Adopt gave up on a dead sentinel at once. "+
 			"On a real network, it would first dial again for seconds.",
 			"没有传给 Lab.Adopt 的 go-redis 客户端立即放弃了已宕机的哨兵。在真实网络中，它会先重试几秒。")
+	case EarlyReset:
+		return say.Textf("A waiting read got a reset as soon as its node had power again. "+
+			"On a real network, it would wait until the client sends a request or a keepalive probe.",
+			"节点一恢复供电，等待中的读取就收到了连接重置。在真实网络中，它会一直等到客户端发出请求或 keepalive 探测。")
 	}
 	return say.Textf("%s", "%s", string(s))
 }

@@ -28,6 +28,20 @@ func OptionsOf(ctx context.Context) (Options, bool) {
 	return o, ok
 }
 
+type earlyResetKey struct{}
+
+// OnEarlyReset returns the context for a dial whose connection calls note when a read gets a reset that Linux would
+// deliver only after the client has sent something.
+func OnEarlyReset(ctx context.Context, note func()) context.Context {
+	return context.WithValue(ctx, earlyResetKey{}, note)
+}
+
+// EarlyResetNote returns the function that [OnEarlyReset] has got, or nil.
+func EarlyResetNote(ctx context.Context) func() {
+	note, _ := ctx.Value(earlyResetKey{}).(func())
+	return note
+}
+
 // TLSFor returns the configuration for a handshake with addr. As with tls.Dialer, the host is the default server name.
 func (o Options) TLSFor(addr string) *tls.Config {
 	if o.TLS == nil || o.TLS.ServerName != "" {
