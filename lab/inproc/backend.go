@@ -14,6 +14,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/clock"
 	"redislab/lab/explore"
+	"redislab/lab/internal/decoy"
 	"redislab/lab/netfault"
 	"redislab/node"
 	"redislab/node/persist"
@@ -33,6 +34,7 @@ type Backend struct {
 	memoryBudget    *Budget
 	seed            uint64
 	exploreRun      *explore.Run // what plays a schedule here; nil outside of Explore and Replay
+	heldPorts       *heldPorts   // nil outside of a simulated test
 	keyTimeOffset   atomic.Int64 // how much older the keys are than the clock says
 
 	mu       sync.Mutex
@@ -89,6 +91,10 @@ func Sim(opts ...Option) *Backend {
 		o(b)
 	}
 	b.fabric = netfault.NewMemory(b.clock, b.seed)
+	ports := decoy.Current()
+	if ports != nil {
+		b.heldPorts = &heldPorts{ports: ports, byGroup: map[string]int{}}
+	}
 	return b
 }
 
@@ -118,11 +124,19 @@ func (b *Backend) Capabilities() lab.Capabilities {
 // Place implements lab.Backend.
 func (b *Backend) Place(_ context.Context, s lab.NodeSpec) (lab.Place, error) {
 	p := lab.Place{Directives: []lab.Directive{{Name: "bind", Value: "127.0.0.1"}}}
+	reserve := func(port int) (err error) {
+		if s.Cluster {
+			p.Addr, p.Bus, err = b.fabric.ReserveWithBus(s.ID, port)
+		} else {
+			p.Addr, err = b.fabric.Reserve(s.ID, port)
+		}
+		return err
+	}
 	var err error
-	if s.Cluster {
-		p.Addr, p.Bus, err = b.fabric.ReserveWithBus(s.ID, s.Port)
+	if s.Port != 0 || b.heldPorts == nil {
+		err = reserve(s.Port)
 	} else {
-		p.Addr, err = b.fabric.Reserve(s.ID, s.Port)
+		err = b.heldPorts.take("", reserve)
 	}
 	return p, err
 }
@@ -147,7 +161,20 @@ func (b *Backend) dial(ctx context.Context, from, addr string) (net.Conn, error)
 }
 
 // Listen implements lab.Listener.
-func (b *Backend) Listen(id string) (net.Listener, error) { return b.fabric.Serve(id) }
+func (b *Backend) Listen(id string) (net.Listener, error) {
+	if b.heldPorts == nil {
+		return b.fabric.Serve(id)
+	}
+	var addr string
+	err := b.heldPorts.take("", func(port int) (err error) {
+		addr, err = b.fabric.Reserve(id, port)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return b.fabric.Node(id).Listen("tcp", addr)
+}
 
 // Faults implements lab.Backend.
 func (b *Backend) Faults() lab.FaultPlane { return b.fabric }

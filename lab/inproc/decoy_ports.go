@@ -1,18 +1,17 @@
 package inproc
 
 import (
-	"io"
-	"net"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 
 	"redislab/lab"
-	"redislab/lab/clock"
 	"redislab/lab/explore"
-	"redislab/lab/netfault"
+	"redislab/lab/internal/decoy"
+	"redislab/node/syserr"
 )
 
 // portsEnvVar tells a worker the ports from holdRealPorts.
@@ -21,40 +20,68 @@ const portsEnvVar = "REDISLAB_EXPLORE_PORTS"
 const forgottenDialer = "this client dials the real loopback, but in simulated time the nodes are in memory. " +
 	"Give the client the Dialer l.Dialer(lab.ClientEnd), or search with explore.InRealTime(10)"
 
-// holdRealPorts listens on one real port for each simulated node until the test ends, and returns the ports with commas between them. A
-// simulated address looks like a real one, so a client without the lab's dialer would otherwise reach whoever has that port. Such a
-// client causes one call of onDial.
+// holdRealPorts holds one real port for each simulated node until the test ends, and returns the ports with commas
+// between them. A client without the lab's dialer causes one call of onDial.
 func holdRealPorts(t *testing.T, s explore.Settings, onDial func()) string {
 	if s.Speed > 0 {
 		return ""
 	}
-	fabric, warn := netfault.New(clock.Wall{}, 0), sync.OnceFunc(onDial)
-	var serving sync.WaitGroup
-	t.Cleanup(func() {
-		_ = fabric.Close() // it returns no error
-		serving.Wait()
-	})
+	warn := sync.OnceFunc(onDial)
+	held := decoy.Hold(len(s.Topology.Nodes), forgottenDialer, func(byte) { warn() })
+	t.Cleanup(held.Close)
 	var ports []string
-	for _, n := range s.Topology.Nodes {
-		l, err := fabric.Serve(n.ID)
-		if err != nil {
-			t.Fatal(err)
+	for i := range s.Topology.Nodes {
+		port, ok := held.Port(i)
+		if !ok {
+			t.Fatal("can't listen on 127.0.0.1 for each node: raise the limit of open files, or allow sockets")
 		}
-		t.Cleanup(func() { _ = l.Close() })
-		ports = append(ports, strconv.Itoa(l.Addr().(*net.TCPAddr).Port))
-		serving.Go(func() {
-			for conn, err := l.Accept(); err == nil; conn, err = l.Accept() {
-				serving.Go(func() {
-					defer conn.Close()
-					if n, _ := conn.Read(make([]byte, 4096)); n > 0 {
-						warn()
-						_, _ = io.WriteString(conn, "-ERR "+forgottenDialer+"\r\n") // the run doesn't count in any case
-					}
-				})
-			}
-		})
+		ports = append(ports, strconv.Itoa(port))
 	}
 	return strings.Join(ports, ",")
+}
+
+// programTestName is the name of the test in which the program redislab simulates time.
+const programTestName = "redislab"
+
+// watchRealPorts makes the backends from [Sim] use ports that the test holds, until stop is called. The program's
+// lessons and scenarios have only the lab's own clients, and keep the ports that are the same on every machine.
+func watchRealPorts(t *testing.T, nodes int) (stop func()) {
+	topLevel, _, _ := strings.Cut(t.Name(), "/")
+	if topLevel == programTestName {
+		return func() {}
+	}
+	return decoy.Watch(t, nodes)
+}
+
+// heldPorts hands out a test's real ports to one backend.
+type heldPorts struct {
+	ports *decoy.Ports
+
+	mu      sync.Mutex
+	used    int
+	byGroup map[string]int
+}
+
+// take calls reserve with the next port, and skips ports that the topology has named. If there are no more, reserve
+// gets 0 for any free port. All nodes of a group get the same port, unless the group is "".
+func (h *heldPorts) take(group string, reserve func(port int) error) error {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if port, ok := h.byGroup[group]; ok {
+		return reserve(port)
+	}
+	for {
+		port, isHeld := h.ports.Port(h.used)
+		h.used++
+		err := reserve(port)
+		if isHeld && syserr.Is(err, syscall.EADDRINUSE) {
+			continue
+		}
+		if err == nil && isHeld && group != "" {
+			h.byGroup[group] = port
+		}
+		return err
+	}
 }
 
 // withPortsFrom returns the topology with the ports of a list from holdRealPorts. Ports that the topology names stay, and so

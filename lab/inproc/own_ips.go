@@ -7,6 +7,15 @@ import (
 
 // PlaceAt implements backend.IPChanger.
 func (b *Backend) PlaceAt(s lab.NodeSpec, ip string, port int) (lab.Place, error) {
+	if port == 0 && s.Port == 0 && b.heldPorts != nil {
+		err := b.heldPorts.take(s.PortGroup(), func(held int) (err error) {
+			port, err = b.fabric.CommonPort(s.PortGroup(), held, s.Cluster)
+			return err
+		})
+		if err != nil {
+			return lab.Place{}, err
+		}
+	}
 	p, err := backend.PlaceOn(b.fabric, s, ip, port)
 	if s.HasOwnIP() {
 		p.Directives = append(p.Directives, lab.Set("bind-source-addr", ip))

@@ -19,12 +19,11 @@ func Run(t testing.TB, topology lab.Topology, opts ...lab.Option) *lab.Lab {
 //
 // # Connections
 //
-//   - Clients must dial through the lab. The lab's own clients do, as do those with the dialer l.Dialer(lab.ClientEnd).
-//     There are no sockets behind the addresses: a client that dials 127.0.0.1:47000 directly leaves the lab, and finds
-//     nothing or an unrelated server. [Explore] and [Replay] hold the real ports.
-//   - Pass each go-redis client of your own to [lab.Lab.Adopt] before its first command, because go-redis holds locks
-//     while it connects. Adopt also connects a plain, ring or cluster client that has no Dialer. Its comment has the
-//     limits of adopted clients, of the client-side cache and of older versions of go-redis.
+//   - Build each go-redis client as in production, and pass it to [lab.Lab.Adopt] before its first command. That
+//     comment says which clients also need [lab.Lab.Dialer], as other libraries do. It has the limits of adopted
+//     clients, of the client-side cache and of older versions of go-redis.
+//   - The test holds the real ports behind the nodes' addresses, and fails if a client sends a command there. It
+//     doesn't hold ports that the topology names.
 //   - Servers must listen through the lab. An HTTP or gRPC server takes its listener from [lab.Lab.Listen]:
 //     httptest.NewServer opens a real socket, which stops the clock.
 //
@@ -58,13 +57,15 @@ func Run(t testing.TB, topology lab.Topology, opts ...lab.Option) *lab.Lab {
 // soon makes its node answer BUSY. Beyond about 50 million steps, a script takes far longer than in Redis.
 func Simulate(t *testing.T, topology lab.Topology, body func(t *testing.T, l *lab.Lab), opts ...lab.Option) {
 	t.Helper()
-	Bubble(t, func(t *testing.T) { body(t, lab.Run(t, topology, Sim(), opts...)) })
+	defer watchRealPorts(t, len(topology.Nodes))()
+	simtime.Run(t, simtime.Bubble, 0, func(t *testing.T) { body(t, lab.Run(t, topology, Sim(), opts...)) })
 }
 
 // Bubble runs body in a testing/synctest bubble. After body's clean-up the bubble continues for five simulated minutes, in which all
 // goroutines must end. Use it for tests that make their own lab, or several, with a [Sim] backend.
 func Bubble(t *testing.T, body func(t *testing.T)) {
 	t.Helper()
+	defer watchRealPorts(t, 0)()
 	simtime.Run(t, simtime.Bubble, 0, body)
 }
 
@@ -72,6 +73,7 @@ func Bubble(t *testing.T, body func(t *testing.T)) {
 // 0. For the rest of the test, the process uses one core, so the test can't be parallel.
 func Repeat(t *testing.T, seed uint64, body func(t *testing.T, b *Backend)) {
 	t.Helper()
+	defer watchRealPorts(t, 0)()
 	simtime.Run(t, simtime.Repeat, int64(seed), func(t *testing.T) {
 		b := Sim(Seed(seed))
 		b.isStaggered = true
