@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"testing"
 
 	"redislab/lab/internal/adopt"
 	"redislab/lab/internal/caller"
@@ -24,17 +25,24 @@ func (o *Observer) newFailoverClient(fo *redis.FailoverOptions) *redis.Client {
 	c := redis.NewFailoverClient(fo)
 	failoverClientDNSMu.Unlock()
 	c.AddHook(failoverHook{o})
-	o.lab.Adopt(c)
-	return c
+	if o.lab.inBubble() {
+		o.lab.adopt(o.lab.adoptionNetwork(), c)
+		return c
+	}
+	return closeWithLab(o.lab, c)
 }
 
 // Adopt prepares a go-redis client of your own for the lab, and keeps all its options. It takes every kind of client,
 // and types that embed one. Call Adopt before the first command, and let the lab close the client.
 //
-// In simulated time, Adopt connects a plain, ring or cluster client that has no Dialer, under the name [ClientEnd].
-// In a sweep, that client is the operation's. Its TLSConfig, DialTimeout and hooks apply as in production. Prefer this
-// to a Dialer, with which go-redis 9.24 is slower to leave a cluster's dead master. A failover client still needs
-// [Lab.Dialer], and so does a constructor that sends a command.
+// Build the client as in production. In simulated time and in every sweep, Adopt connects a plain, ring or cluster
+// client that has no Dialer, under the name [ClientEnd]. In a sweep, that client is the operation's. Its TLSConfig,
+// DialTimeout and hooks apply as in production.
+//
+// Only a failover client, a client with another name, and a constructor that sends a command need [Lab.Dialer].
+// A failover client keeps its own TLSConfig and DialTimeout even so.
+//
+// A simulated test fails if an adopted client dials outside the lab, or if Adopt can't connect its type.
 //
 // go-redis holds locks while it waits for the network, which stops simulated time. An adopted client can wait for
 // slow links, and for nodes and sentinels that are frozen or dead. The sections below list the exceptions.
@@ -53,8 +61,8 @@ func (o *Observer) newFailoverClient(fo *redis.FailoverOptions) *redis.Client {
 //   - CLIENT MAINT_NOTIFICATIONS, which no node knows, is refused without a round trip.
 //   - When a PubSub.Channel reconnects, its handshake takes no time. Its dial to a silent node times out at once, and
 //     go-redis repeats it every 100 ms. This also holds for clients that aren't adopted.
-//   - A client with MinIdleConns and no Dialer may dial the real loopback before Adopt can connect it. Dial hooks that
-//     it gets after Adopt don't run, so add them first.
+//   - With MinIdleConns and no Dialer, it makes its first connections again, and Adopt takes a nanosecond. Dial hooks
+//     that it gets after Adopt don't run, so add them first.
 //
 // # What still stops the clock
 //
@@ -78,22 +86,66 @@ func (o *Observer) newFailoverClient(fo *redis.FailoverOptions) *redis.Client {
 //
 // # go-redis 9.7
 //
-// With go-redis 9.7, clients in simulated time must not open connections at the same moment, even after Adopt. The lab
-// also can't warn you that such a client lacks the lab's dialer.
+// With go-redis 9.7, clients in simulated time must not open connections at the same moment, even after Adopt. Adopt
+// also can't connect a client from WithTimeout there, so adopt the original.
 func (l *Lab) Adopt(client redis.UniversalClient) {
+	network, call := l.adoptionNetwork(), caller.Find()
+	network.Caller = call.Position()
+	network.ForbidsSockets = l.inBubble() && !l.Ledger().History().IsWatched() // a search moves to process time instead
+	swept := adopt.SweptDialer(l)
+	if swept != nil {
+		network.Dial, network.DialerName = swept(), "c.Dialer()"
+	} else if l.inBubble() {
+		network.Dial, network.DialerName = l.Dialer(ClientEnd), fmt.Sprintf("l.Dialer(%q)", ClientEnd)
+	}
 	if !l.inBubble() {
-		closeWithLab(l, client)
+		network.Reaches = l.isNodeAddr // a sweep's own addresses lead to its nodes already
+	}
+	if isFromPracticeEnv(call) {
+		network.Dial, network.DialerName = nil, "env.Dialer"
+	}
+	l.adopt(network, client)
+}
+
+// adoptionNetwork returns the network for a client that has the lab's dialer.
+func (l *Lab) adoptionNetwork() adopt.Network {
+	return adopt.Network{
+		Closed: l.ctx.Done(), SentinelsAnswerAtOnce: l.sentinelsAnswerAtOnce, Subscribe: l.Subscribe,
+		InBubble: l.inBubble(),
+	}
+}
+
+func (l *Lab) adopt(network adopt.Network, client redis.UniversalClient) {
+	closer, err := l.adopted.Adopt(network, client)
+	if err != nil {
+		l.noteMistake()
+		l.failTest(err.Error())
 		return
 	}
-	network := adopt.Network{Closed: l.ctx.Done(), SentinelsAnswerAtOnce: l.sentinelsAnswerAtOnce, Subscribe: l.Subscribe}
-	network.Dial, network.DialerName = l.Dialer(ClientEnd), fmt.Sprintf("l.Dialer(%q)", ClientEnd)
-	if swept := adopt.SweptDialer(l); swept != nil {
-		network.Dial, network.DialerName = swept(), "c.Dialer()"
+	closeWithLab(l, closer)
+}
+
+// isNodeAddr reports whether addr leads to a node or the endpoint, or has done so.
+func (l *Lab) isNodeAddr(addr string) bool {
+	_, hasRoute := l.routeTo(ClientEnd, addr)
+	return hasRoute || l.nodeDialedAt(addr) != nil
+}
+
+// reportAdoptedClients fails a test whose adopted clients have missed the lab.
+func (l *Lab) reportAdoptedClients(t testing.TB) {
+	found := l.adopted.TakeFindings()
+	for _, failure := range found.Failures {
+		l.noteMistake()
+		t.Errorf("%s", failure)
 	}
-	if isFromPracticeEnv(caller.Find()) {
-		network.Dial = nil
+	for _, warning := range found.Warnings {
+		warnOnce(warning)
 	}
-	closeWithLab(l, l.adopted.Adopt(network, client))
+	if t.Failed() {
+		for _, hint := range found.Hints {
+			t.Log(hint)
+		}
+	}
 }
 
 // isFromPracticeEnv reports whether a call comes from Env.CloseAtExit in a practice folder, whose stored files can't be

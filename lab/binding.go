@@ -95,6 +95,7 @@ func (l *Lab) endTest() {
 // giveVerdict fails a test for its slips and for crashed nodes, and explains a failure.
 func (l *Lab) giveVerdict(t *boundTest) {
 	l.crashes.failTest(t)
+	l.reportAdoptedClients(t)
 	l.reportSlips(t)
 	l.logSoftenings(t)
 	if l.backend.Capabilities().RealRedis && l.ctx.Err() == nil {

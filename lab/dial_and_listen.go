@@ -24,6 +24,8 @@ import (
 // that faults on client links affect them. A connection that can't be made fails after five seconds at most: go-redis leaves such a limit to
 // the dialer, and closing a FailoverClient waits for a dial that is under way.
 //
+// A go-redis client needs it only in the cases that [Lab.Adopt] lists.
+//
 // With [WithTLS], the function also does the TLS handshake. Some clients do their own on top of what their dialer
 // returns, such as redigo with DialUseTLS. Give those plain connections, which the same faults affect:
 //
@@ -43,8 +45,15 @@ func (l *Lab) dialer(end string) dialFunc {
 		if _, hasOwnLimit := socket.OptionsOf(ctx); hasOwnLimit {
 			return l.Dial(ctx, end, addr)
 		}
-		ctx, cancel := context.WithTimeout(ctx, dialTimeout)
-		defer cancel()
+		limit, hasOwnLimit := l.adopted.DialTimeout(ctx)
+		if !hasOwnLimit {
+			limit = dialTimeout
+		}
+		if limit > 0 {
+			var cancel context.CancelFunc
+			ctx, cancel = context.WithTimeout(ctx, limit)
+			defer cancel()
+		}
 		return l.Dial(ctx, end, addr)
 	}
 }
@@ -55,7 +64,9 @@ const dialTimeout = 5 * time.Second
 // prevent it.
 func (l *Lab) Dial(ctx context.Context, end, addr string) (net.Conn, error) {
 	if !netfault.IsClient(end) {
-		return nil, fmt.Errorf("a client's name is %q or starts with %q, unlike %q", ClientEnd, ClientEnd+"-", end)
+		err := fmt.Errorf("a client's name is %q or starts with %q, unlike %q", ClientEnd, ClientEnd+"-", end)
+		l.adopted.NoteMistake(ctx, err)
+		return nil, err
 	}
 	// go-redis dials in the background. A failover client that reaches a sentinel after Lab.Close has closed the client subscribes there, and
 	// tries to do so again forever.
@@ -63,10 +74,18 @@ func (l *Lab) Dial(ctx context.Context, end, addr string) (net.Conn, error) {
 		l.noteLateDial(ctx)
 		return nil, ErrClosed
 	}
+	ctx = l.adopted.WithOwnTLS(ctx, l.clientTLS != nil)
 	if !l.inBubble() {
 		return l.dialRecorded(ctx, end, addr)
 	}
-	l.adopted.NoteDial()
+	noteResult := l.adopted.NoteDial(ctx, addr)
+	conn, err := l.dialInBubble(ctx, end, addr)
+	_, isReserved := l.reservedAddrs.Load(addr)
+	noteResult(err == nil || isReserved || l.isNodeAddr(addr))
+	return conn, err
+}
+
+func (l *Lab) dialInBubble(ctx context.Context, end, addr string) (net.Conn, error) {
 	dial := func(ctx context.Context) (net.Conn, error) {
 		ctx, err := l.keepTimeGoing(ctx, end, addr)
 		if err != nil {
@@ -185,6 +204,7 @@ func (l *Lab) Listen(id string) (net.Listener, error) {
 	if err != nil {
 		return nil, fmt.Errorf("listening as %s: %w", id, err)
 	}
+	l.reservedAddrs.Store(ln.Addr().String(), true)
 	return closeWithLab(l, ln), nil
 }
 
@@ -193,7 +213,9 @@ func (l *Lab) Listen(id string) (net.Listener, error) {
 func (l *Lab) UnusedAddr(name string) (string, error) {
 	for _, part := range []any{l.backend, l.backend.Faults()} {
 		if ports, ok := part.(interface{ UnusedAddr(string) (string, error) }); ok {
-			return ports.UnusedAddr(name)
+			addr, err := ports.UnusedAddr(name)
+			l.reservedAddrs.Store(addr, true)
+			return addr, err
 		}
 	}
 	return "", say.Errorf("this backend cannot reserve a port: %w", "这个后端无法预留端口：%w", errors.ErrUnsupported)

@@ -26,8 +26,8 @@
 // # Clients
 //
 // The lab closes the clients that it creates. Except for cluster clients, they don't retry, so a test sees every reply. On loopback TCP, any
-// client can dial [Node.Addr]. A client built from [Node.ClientOptions] or [Lab.FailoverOptions], or with [Lab.Dialer], works everywhere,
-// including simulated time. [Lab.NewObserver] records the errors and outages that clients see.
+// client can dial [Node.Addr]. For simulated time, build your go-redis client as in production, and pass it to
+// [Lab.Adopt]. [Lab.NewObserver] records the errors and outages that clients see.
 //
 // To aim a fault at some clients only, give them names that start with "client-". Your own client gets one from l.Dialer("client-near").
 //

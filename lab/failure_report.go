@@ -129,7 +129,8 @@ func (l *Lab) missingDialerHint(clientLog []string) []string {
 			return e.Node == n.ID() && slices.Contains([]string{EventKilled, EventStopped, EventExited, EventNewIP}, e.Kind)
 		}
 		if n.isRunning() && slices.ContainsFunc(clientLog, hasRefused) && !slices.ContainsFunc(events, isItsEnd) {
-			return []string{"a client has dialled " + n.ID() + " outside the simulated network: give it Dialer: " + dialer}
+			return []string{"a client has dialled " + n.ID() + " outside the simulated network: " +
+				"pass it to l.Adopt, or give it Dialer: " + dialer}
 		}
 	}
 	return nil

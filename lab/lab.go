@@ -47,6 +47,7 @@ type Lab struct {
 	clientNames      clientNames
 	faults           faultState
 	adopted          adopt.Clients
+	reservedAddrs    sync.Map // the results of Listen and UnusedAddr, as keys
 	observers        observerSet
 	commandHandlers  commandHandlers
 	typedLines       typedLineLog

@@ -113,25 +113,6 @@ func TestKeepAliveEndsABlockedReadOfAnAdoptedClient(t *testing.T) {
 	})
 }
 
-func TestFailoverClientSaysThatItNeedsTheDialer(t *testing.T) {
-	inproc.Simulate(t, lab.Sentinel(1, 1), func(t *testing.T, l *lab.Lab) {
-		testkit.Must(t, l.MustNode("sentinel-1").Kill())
-		ping := func(dial func(context.Context, string, string) (net.Conn, error)) error {
-			c := redis.NewFailoverClient(&redis.FailoverOptions{
-				MasterName: lab.MyMaster, SentinelAddrs: l.AllSentinelAddrs(), Dialer: dial,
-			})
-			l.Adopt(c)
-			return c.Ping(t.Context()).Err()
-		}
-		testkit.Match(t, "past the lab", ping(refuseLikeTheSystem), `… needs the option Dialer: l.Dialer("client"))`)
-		want := "… refused"
-		if isOldestClient {
-			want = "… are unreachable" // it drops the cause
-		}
-		testkit.Match(t, "through the lab", ping(l.Dialer("client")), want)
-	})
-}
-
 func TestSweepStrikesAClientWithoutADialer(t *testing.T) {
 	var counts []string
 	hasDied := false

@@ -81,7 +81,7 @@ func (c *Case) sweptDialer(reader pointReader) dialFunc {
 	return func(ctx context.Context, network, addr string) (net.Conn, error) {
 		if c.client.hasDied() {
 			c.checks.noteDeadDial()
-			return nil, &net.OpError{Op: "dial", Net: "tcp", Err: errDead}
+			return nil, &net.OpError{Op: "dial", Net: "tcp", Err: adopt.ErrKilled}
 		}
 		c.client.awaitDials()
 		conn, err := dial(ctx, network, addr)

@@ -2,16 +2,12 @@ package sweep
 
 import (
 	"context"
-	"errors"
 	"maps"
 	"sync"
 	"time"
 
 	"redislab/lab/internal/tap"
 )
-
-// errDead is what the swept client gets for a dial once it has died.
-var errDead = errors.New("the sweep has killed this client")
 
 // client stands for the process that runs the operation: its context, and all connections from its dialers.
 type client struct {

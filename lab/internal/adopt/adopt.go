@@ -1,6 +1,6 @@
 // Package adopt keeps the locks of go-redis clients from stopping simulated time. It implements Lab.Adopt:
 //
-//	closer := clients.Adopt(network, redis.NewFailoverClient(options))
+//	closer, err := clients.Adopt(network, redis.NewFailoverClient(options))
 //
 // A bubble's clock stops when a goroutine waits for a mutex whose holder waits for the network. go-redis has four such
 // locks. For each, either the others wait for a channel first, or the holder doesn't wait:
@@ -10,9 +10,10 @@
 //   - A subscriber's lock, held while it reconnects. The sentinels are asked in the background.
 //   - The lock around CLIENT MAINT_NOTIFICATIONS in the first handshakes. A hook refuses that command for the node.
 //
-// It also connects the clients that have no Dialer, and records how the lab has softened faults.
+// It also connects the clients that have no Dialer, finds those that dial outside the lab, and records how the lab has
+// softened faults.
 //
-// The tests need nodes, and are in lab/inproc/adopted_clients_test.go.
+// The tests need nodes, and are in lab/inproc.
 package adopt
 
 import (
@@ -26,6 +27,7 @@ import (
 
 	"redislab/lab/internal/goredis"
 	"redislab/lab/internal/lists"
+	"redislab/lab/say"
 	"redislab/lab/view"
 )
 
@@ -35,8 +37,13 @@ type Network struct {
 	SentinelsAnswerAtOnce func() bool
 	Subscribe             func() (events <-chan view.Event, cancel func())
 
-	Dial       Dialer // for clients without one; nil to leave them unconnected
-	DialerName string // what a test writes to get Dial
+	InBubble       bool // otherwise the client's locks do no harm
+	ForbidsSockets bool // a dial outside the lab fails, and so does the test
+
+	Dial       Dialer                 // for clients without one; nil to leave them unconnected
+	Reaches    func(addr string) bool // whether Dial is for an address; nil if it is for all
+	DialerName string                 // what a test writes to get Dial
+	Caller     string                 // the position of the call of Adopt
 }
 
 // Clients holds a lab's adopted clients. The zero value is ready, and it is safe for concurrent use.
@@ -47,84 +54,98 @@ type Clients struct {
 
 	mu      sync.Mutex
 	finders []*masterFinder
+	judged  int // how many of them TakeFindings has seen
 }
 
-// Adopt adds hooks to a client, and returns what closes the client without stopping the clock.
-func (cs *Clients) Adopt(network Network, client redis.UniversalClient) io.Closer {
+// Adopt adds hooks to a client, and returns what closes the client without stopping the clock. In a bubble, it returns
+// an error for a type that it can't connect.
+func (cs *Clients) Adopt(network Network, client redis.UniversalClient) (io.Closer, error) {
 	inner := unwrap(reflect.ValueOf(client), maxWrappers)
-	f, isNew := cs.finderOf(network, inner)
-	if !isNew {
-		return &closerInTurn{f, client}
+	if inner == nil && network.InBubble {
+		return nil, say.Errorf("can't adopt this %T: it is nil, or hides its go-redis client. "+
+			"Pass the *redis.Client, *redis.ClusterClient or *redis.Ring itself",
+			"无法接管 %T：它是 nil，或者隐藏了内部的 go-redis 客户端。"+
+				"请直接传入 *redis.Client、*redis.ClusterClient 或 *redis.Ring",
+			client)
 	}
-	hookNode := func(node *redis.Client) {
-		network.connect(node)
-		node.AddHook(handshakeHook{})
+	failover := failoverOptionsOf(inner)
+	hasNothingToDo := !network.InBubble && network.Dial == nil && failover == nil
+	if inner == nil || hasNothingToDo {
+		return client, nil
 	}
-	switch c := inner.(type) {
+	f, isNew := cs.finderOf(network, inner, failover)
+	if isNew {
+		f.prepare(inner)
+	}
+	if !network.InBubble {
+		return client, nil
+	}
+	if c, ok := inner.(*redis.Client); ok { // a clone has hooks of its own for commands
+		c.AddHook(handshakeHook{})
+	}
+	return &closerInTurn{f, client}, nil
+}
+
+// prepare hooks the dials of a client.
+func (f *masterFinder) prepare(client redis.UniversalClient) {
+	switch c := client.(type) {
 	case *redis.ClusterClient:
-		c.OnNewNode(hookNode)
-		if goredis.AsksSentinels(c.Options()) && c.Options().Dialer == nil {
-			c.AddHook(missingDialerHook{finder: f})
+		o := c.Options()
+		if o.Dialer == nil && o.MinIdleConns > 0 {
+			o.NewClient = f.network.connectAtOnce(o.NewClient)
 		}
-		f.loadSlotsInTurn(c.Options())
+		c.OnNewNode(f.hookNode)
+		f.loadSlotsInTurn(o)
 	case *redis.Ring:
-		c.OnNewNode(hookNode)
+		o := c.Options()
+		if o.Dialer == nil && o.MinIdleConns > 0 {
+			o.NewClient = f.network.connectAtOnce(o.NewClient)
+		}
+		c.OnNewNode(f.hookNode)
 		_ = c.ForEachShard(context.Background(), func(_ context.Context, node *redis.Client) error {
-			hookNode(node)
+			f.hookNode(node)
+			f.dropEarlyConns(node)
 			return nil
 		})
 	case *redis.Client:
-		network.connect(c)
-		client.AddHook(failoverHook{finder: f})
-		if c.Options().Addr == failoverClientAddr {
-			c.AddHook(missingDialerHook{finder: f})
-		}
+		original := goredis.Original(c)
+		original.AddHook(failoverHook{finder: f})
+		f.hookDials(original)
+		f.dropEarlyConns(c)
 	default:
-		client.AddHook(failoverHook{finder: f})
+		c.AddHook(handshakeHook{})
 	}
-	return &closerInTurn{f, client}
+	if f.failover != nil && f.network.InBubble {
+		client.AddHook(missingDialerHook{finder: f})
+	}
 }
 
-// finderOf returns the same finder each time for a client that isn't nil.
-func (cs *Clients) finderOf(network Network, client redis.UniversalClient) (f *masterFinder, isNew bool) {
+func (f *masterFinder) hookNode(node *redis.Client) {
+	f.hookDials(goredis.Original(node))
+	if f.network.InBubble {
+		node.AddHook(handshakeHook{})
+	}
+}
+
+// finderOf returns the same finder each time for a client and its clones.
+func (cs *Clients) finderOf(n Network, client redis.UniversalClient, o *failoverOptions) (f *masterFinder, isNew bool) {
+	var id any = client
+	if c, ok := client.(*redis.Client); ok {
+		id = goredis.PoolID(c)
+	}
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
 	for _, f := range cs.finders {
-		if client != nil && f.client == client {
+		if f.clientID == id {
 			return f, false
 		}
 	}
-	f = newMasterFinder(network, client)
+	f = newMasterFinder(n, id, o)
+	if c, ok := client.(*redis.ClusterClient); ok {
+		f.isClusterWithDialer = c.Options().Dialer != nil && o == nil && n.Dial != nil
+	}
 	cs.finders = append(cs.finders, f)
 	return f, true
-}
-
-const maxWrappers = 8
-
-// unwrap returns the go-redis client that v is or embeds, or nil if there is none.
-func unwrap(v reflect.Value, depth int) redis.UniversalClient {
-	for v.Kind() == reflect.Interface || v.Kind() == reflect.Pointer {
-		if v.CanInterface() && !v.IsNil() {
-			switch c := v.Interface().(type) {
-			case *redis.Client, *redis.ClusterClient, *redis.Ring:
-				return c.(redis.UniversalClient)
-			}
-		}
-		v = v.Elem()
-	}
-	if v.Kind() != reflect.Struct || depth == 0 {
-		return nil
-	}
-	for i := range v.NumField() {
-		if !v.Type().Field(i).Anonymous {
-			continue
-		}
-		c := unwrap(v.Field(i), depth-1)
-		if c != nil {
-			return c
-		}
-	}
-	return nil
 }
 
 // callersFinder returns the finder for which the calling goroutine works, or nil.

@@ -39,9 +39,9 @@ func (handshakeHook) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
 	}
 }
 
-// failoverHook also makes the dials of a failover client take turns.
+// failoverHook makes the dials of a failover client take turns.
 type failoverHook struct {
-	handshakeHook
+	noHook
 	finder *masterFinder
 }
 
@@ -54,7 +54,7 @@ func (h failoverHook) DialHook(next redis.DialHook) redis.DialHook {
 		switch {
 		case addr != failoverClientAddr:
 			return dial(ctx)
-		case simtime.CallingDialer() == simtime.HoldsMutex:
+		case h.finder.network.InBubble && simtime.CallingDialer() == simtime.HoldsMutex:
 			return h.finder.dialForSubscriber(ctx, dial)
 		}
 		return inTurn(ctx, h.finder, dial)

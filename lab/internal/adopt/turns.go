@@ -14,28 +14,31 @@ import (
 	"redislab/lab/internal/socket"
 )
 
-// masterFinder stands in front of the part of one client that asks the sentinels.
+// masterFinder stands in front of the dials of one client, and of the part that asks the sentinels.
 type masterFinder struct {
-	network Network
-	client  redis.UniversalClient // nil if a wrapper hides it
-	tag     simtime.Tag           // of the goroutines that talk to sentinels
-	turn    chan struct{}         // full while somebody may hold go-redis's lock
-	pace    pace
-	choice  atomic.Pointer[sentinelChoice]
+	network  Network
+	clientID any
+	failover *failoverOptions // nil for other kinds of client
+	tag      simtime.Tag      // of the goroutines that talk to sentinels
+	turn     chan struct{}    // full while somebody may hold go-redis's lock
+	pace     pace
+	choice   atomic.Pointer[sentinelChoice]
 
-	hasAsked, hasReachedLab atomic.Bool // see missingDialerHook
+	dials               dialRecord
+	isClusterWithDialer bool
 
 	backgroundDials atomic.Int32
 	offers          chan (<-chan dialResult) // from background dials that can finish without waiting
 }
 
-func newMasterFinder(network Network, client redis.UniversalClient) *masterFinder {
+func newMasterFinder(network Network, clientID any, failover *failoverOptions) *masterFinder {
 	return &masterFinder{
-		network: network,
-		client:  client,
-		tag:     simtime.NewTag("adopted client"),
-		turn:    make(chan struct{}, 1),
-		offers:  make(chan (<-chan dialResult)),
+		network:  network,
+		clientID: clientID,
+		failover: failover,
+		tag:      simtime.NewTag("adopted client"),
+		turn:     make(chan struct{}, 1),
+		offers:   make(chan (<-chan dialResult)),
 	}
 }
 
@@ -60,14 +63,18 @@ type endTurnKey struct{}
 
 // inTurn calls a function of go-redis that asks the sentinels.
 func inTurn[T any](ctx context.Context, f *masterFinder, ask func(context.Context) (T, error)) (result T, err error) {
+	if !f.network.InBubble {
+		f.tag.Do(ctx, func() { result, err = ask(ctx) })
+		return result, err
+	}
 	end, err := f.takeTurn(ctx)
 	if err != nil {
 		return result, err
 	}
 	defer end()
-	f.hasAsked.Store(true)
 	f.choice.Store(&sentinelChoice{finished: make(chan struct{})})
 	f.tag.Do(ctx, func() { result, err = ask(context.WithValue(ctx, endTurnKey{}, end)) })
+	f.noteAnswer(ctx, err)
 	return result, err
 }
 
@@ -86,8 +93,15 @@ func BeforeDataNode(ctx context.Context) (holdsMutex bool, err error) {
 // loadSlotsInTurn covers NewFailoverClusterClient, which asks the sentinels for its slot map.
 func (f *masterFinder) loadSlotsInTurn(o *redis.ClusterOptions) {
 	load := o.ClusterSlots
-	if load != nil {
-		o.ClusterSlots = func(ctx context.Context) ([]redis.ClusterSlot, error) { return inTurn(ctx, f, load) }
+	if load == nil {
+		return
+	}
+	lacksDialer := f.failover != nil && o.Dialer == nil
+	o.ClusterSlots = func(ctx context.Context) ([]redis.ClusterSlot, error) {
+		if lacksDialer && f.network.ForbidsSockets {
+			return nil, f.leaveLab()
+		}
+		return inTurn(ctx, f, load)
 	}
 }
 

@@ -15,6 +15,7 @@
 //   - allocateGCBallast: Go keeps free memory in proportion to the heap.
 //   - The watchdog: runtime.Stack marks goroutines with "synctest bubble N" and "(durable)", and names what they wait for.
 //   - [CallingDialer] and the watchdog's advice: the names of private functions in go-redis and rueidis.
+//   - Package goredis: private fields of go-redis, and the layout of a method value.
 //   - [Tag]: goroutines inherit profiler labels, and the runtime lets other modules link to their getter.
 //   - [RefuseParallel] and [TopLevelTest]: private fields of testing.T. recoverMisuse: the texts of its panics.
 //   - [Mutex]: waiting for a channel lets a bubble's time pass, and waiting for a sync.Mutex doesn't.
