@@ -60,6 +60,7 @@ func newCase(t *testing.T, l *lab.Lab, a attempt) *Case {
 	c.trigger = &trigger{strike: a.strike, maxCommands: a.settings.maxCommands}
 	c.trigger.strikesMessages = a.settings.strikesMessages()
 	c.aborted, c.abort = context.WithCancelCause(context.Background())
+	c.journal.operationTag = simtime.NewTag("operation")
 	c.watcher.OnAdd(c.journal.follow)
 	t.Cleanup(adopt.Sweep(l, c.Dialer))
 	return c
@@ -70,7 +71,8 @@ type dialFunc = func(ctx context.Context, network, addr string) (net.Conn, error
 // Dialer returns the dialer for the client that runs the operation. The sweep strikes only its connections, and only
 // during [Case.Run]. That client dies in some cases, so give checks and the rival another one, with lab.Lab.Dialer.
 //
-// In simulated time, lab.Lab.Adopt connects a plain, ring or cluster client without a Dialer in the same way.
+// Only a failover client, a constructor that sends a command, and other libraries need it. lab.Lab.Adopt connects any
+// other go-redis client in the same way, and keeps it as in production.
 func (c *Case) Dialer() func(ctx context.Context, network, addr string) (net.Conn, error) {
 	return c.sweptDialer(pointReader{})
 }
@@ -118,7 +120,7 @@ func (c *Case) ClientDied() bool {
 // the rival has ended. That takes time, in which keys may expire. The context ends if the client dies, and at the
 // fault [CancelContext].
 //
-// To sweep a worker, start it before Run, with [Case.Dialer]. In the operation, push a job and give the worker time
+// To sweep a worker, start it before Run, with the swept client. In the operation, push a job and give the worker time
 // to run it. If the worker already waits in BRPOP, the fault happens when the reply comes. A subscriber needs
 // [WithLostMessages].
 func (c *Case) Run(operation func(ctx context.Context) error) error {
@@ -132,7 +134,8 @@ func (c *Case) Run(operation func(ctx context.Context) error) error {
 	c.trigger.setArmed(true)
 	c.journal.setInOperation(true)
 	var err error
-	c.await("the operation", c.start(func() { err = operation(c.client.ctx) }))
+	run := func() { err = operation(c.client.ctx) }
+	c.await("the operation", c.start(func() { c.journal.operationTag.Do(c.t.Context(), run) }))
 	c.awaitDeliveries()
 	c.letOthersRun() // the operation may have left its last command to another goroutine
 	c.trigger.setArmed(false)
@@ -189,7 +192,8 @@ func (c *Case) noCommands() string {
 	if c.outcome.hasMessages {
 		return "the client only receives messages during the operation. To lose them, add sweep.WithLostMessages()"
 	}
-	text := "the operation has sent no command that the sweep can strike. Give its client c.Dialer()"
+	text := "the operation has sent no command that the sweep can strike. " +
+		"Pass its go-redis client to l.Adopt without a Dialer, or give it c.Dialer()"
 	if c.settings.inRealTime() {
 		text += ", c.Addresses() or c.Env()"
 	} else {
@@ -281,7 +285,7 @@ func (c *Case) finish() outcome {
 	o, fault := c.outcome, c.trigger.result()
 	o.hasRun, o.miss, o.commands, o.namesakes = true, cmp.Or(fault.miss, o.miss), c.trigger.commands(), fault.namesakes
 	o.writes, o.loaded = c.journal.sweptWrites(), c.scripts
-	o.unswept = c.unsweptWrites(o.writes)
+	o.unswept, o.allWrites = c.unsweptWrites(o.writes), c.journal.operationsWrites()
 	o.softenings, o.checksUseClient = c.lab.Softenings(), c.checks.haveSentCommands()
 	o.hasChild, o.hasOtherChild = c.gateways.hasChild.Load(), c.gateways.hasOtherChild.Load()
 	o.server = cmp.Or(c.lab.Backend().Capabilities().Server, c.lab.Backend().Name())

@@ -20,6 +20,7 @@ type exchange struct {
 
 	inOperation, inRival bool // which of them was running
 	isFromRival          bool // one of the rival's goroutines has sent it
+	isFromOperation      bool // one of the operation's has
 
 	isAnswered, isQueued bool
 	failure              string       // the error reply; of EXEC, the first one
@@ -33,9 +34,11 @@ func (e exchange) key() string { return traffic.KeyOf(e.Args) }
 func (e exchange) isHandshake() bool { return isHandshake(e.route, e.Command) }
 
 // isWrite reports whether the command may change data, or publishes a message.
-func (e exchange) isWrite() bool {
+func (e exchange) isWrite() bool { return isWrite(e.Name, traffic.KindOf(e.Args)) }
+
+func isWrite(command string, kind traffic.Kind) bool {
 	kinds := []traffic.Kind{traffic.Writing, traffic.Scripting, traffic.Publishing, traffic.Blocking}
-	return slices.Contains(kinds, traffic.KindOf(e.Args)) && e.Name != "XREAD" && !strings.HasSuffix(e.Name, "_RO")
+	return slices.Contains(kinds, kind) && command != "XREAD" && !strings.HasSuffix(command, "_RO")
 }
 
 // changesData is isWrite for the moment at which a write runs: in a transaction, that is the EXEC.
@@ -47,6 +50,8 @@ type journal struct {
 	exchanges   []exchange
 	inOperation bool
 	rivalTag    *simtime.Tag // nil unless the rival runs
+
+	operationTag simtime.Tag // set before the first connection
 }
 
 func (j *journal) setInOperation(inOperation bool) {
@@ -80,6 +85,7 @@ func (j *journal) add(e exchange) (noteReply func(resp.Value)) {
 		return nil
 	}
 	e.isFromRival = e.inRival && j.rivalTag.IsOnCaller()
+	e.isFromOperation = j.operationTag.IsOnCaller()
 	j.exchanges = append(j.exchanges, e)
 	number := e.number
 	return func(reply resp.Value) { j.noteReply(number, reply) }

@@ -46,12 +46,12 @@ func WithLostWrites() Option { return func(s *settings) { s.losesWrites = true }
 // That covers channels, patterns, shard channels and keyspace notifications, but not subscriptions to sentinels.
 // Messages that are already under way are lost with the connection.
 //
-// Give the subscriber [Case.Dialer], and start it before [Case.Run]. In the operation, publish with another client:
+// Adopt the subscriber, and start it before [Case.Run]. In the operation, publish with another client:
 //
 //	func TestPriceStaysFresh(t *testing.T) {
 //		inproc.Sweep(t, lab.Single(), func(t *testing.T, l *lab.Lab, c *sweep.Case) {
 //			n := l.Master(t)
-//			rdb := redis.NewClient(&redis.Options{Addr: n.Addr(), Dialer: c.Dialer()})
+//			rdb := redis.NewClient(&redis.Options{Addr: n.Addr()})
 //			l.Adopt(rdb)
 //			prices := watchPrices(rdb) // your service
 //			defer prices.Close()
@@ -91,20 +91,21 @@ func WithBackgroundWork() Option { return func(s *settings) { s.hasBackgroundWor
 //	sweep.InRealTime(proc.Redis)
 //	sweep.InRealTime(docker.Opener(t.Context(), docker.Image("redis:8")))
 //
-// Any code can run there. Connect the operation's client with [Case.Addresses], or a child process with [Case.Env].
+// Any code can run there. An adopted client is the operation's, as in simulated time. Connect any other client with
+// [Case.Addresses], or a child process with [Case.Env].
 // Give the rival and your checks [Case.OtherAddresses] or [Case.OtherEnv]. Return from the operation only when the
 // service has finished its work.
 //
 // One case can take half a minute, so raise go test -timeout, or call t.Parallel before each sweep.
 //
 // To save time, outages last 6 s, and a master counts as down after 3 s unless the topology sets another timeout. By
-// default, a case doesn't count if it would wait over 12 s for a key's expiry, or for a read timeout on
-// [Case.Dialer].
+// default, a case doesn't count if it would wait over 12 s for a key's expiry, or for a read timeout of
+// a client that is adopted or uses [Case.Dialer].
 //
 // When go test -run gives one case's whole name, that case gets the same 30 s outage and time limits as in simulated
 // time. If the case survives that outage, the sweep also tries a 6 s one.
 //
-// The lab can stall only a client that uses Case.Dialer, and can't cancel a child process's context. Cases that the
+// The lab can stall only such a client, and can't cancel a child process's context. Cases that the
 // lab can't play don't count.
 func InRealTime[B lab.Backend](open func() (B, error)) Option {
 	return func(s *settings) { s.open = func() (lab.Backend, error) { return open() } }

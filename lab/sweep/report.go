@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -53,6 +54,7 @@ type outcome struct {
 	// Only of a run without faults:
 	commands                []point
 	writes                  []write
+	allWrites               []string // also through other clients than the swept one
 	scriptUse               scriptUse
 	loaded                  []string // see attempt.scripts
 	server                  string
@@ -73,6 +75,7 @@ type outcome struct {
 // A sweep is not judged, which fails the test, for reasons such as these:
 //
 //   - No case counts, or most cases never reach their command.
+//   - The operation writes, and none of its writes gets a fault. It may feed the swept subscriber or worker, though.
 //   - Redis refuses the client's login, or doesn't recover from a fault.
 //   - Without faults, the operation sends no command, or more than 100 ([MaxCommands]).
 //   - Without faults, the operation fails with an unknown command, wrong arguments or a bug in its Lua.
@@ -96,6 +99,10 @@ type Report struct {
 	Notes      []string          // what else limits a pass
 
 	rival rivalry // in all runs together
+
+	writes         []string // see outcome.writesToStrike
+	hasSweptWriter bool     // the swept client has sent one of them
+	hasStruckWrite bool     // in a case that counts
 }
 
 // Total returns the number of cases that count.
@@ -130,6 +137,7 @@ func (r *Report) add(s strike, o outcome) {
 		return
 	default:
 		r.addSoftenings(s.name, o.softenings)
+		r.hasStruckWrite = r.hasStruckWrite || s.isAtWrite()
 	}
 	if o.miss != notReached {
 		r.Cases[s.kind.name]++
@@ -160,7 +168,7 @@ func (r Report) whyNotJudged() string {
 	case r.Total()+r.LeftOut == 0:
 		return "none of the chosen faults fits this operation and topology"
 	case r.LeftOut == 0:
-		return r.rival.whyIdle()
+		return cmp.Or(r.whyNoWriteCounts(), r.rival.whyIdle())
 	}
 	return ""
 }

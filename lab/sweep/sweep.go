@@ -21,6 +21,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/internal/caller"
+	"redislab/lab/internal/decoy"
 	"redislab/lab/internal/idle"
 	"redislab/lab/internal/simtime"
 	"redislab/lab/say"
@@ -65,6 +66,7 @@ func On(t *testing.T, newBackend func() lab.Backend, topology lab.Topology, body
 		t.Cleanup(s.oldPorts.close)
 	} else {
 		defer simtime.PrepareCases(t)()
+		defer decoy.Watch(t, len(topology.Nodes))()
 	}
 	strikes := s.plan(t)
 	r = s.runCases(t, strikes)
@@ -180,6 +182,7 @@ func (s *sweeper) runCases(t *testing.T, strikes []strike) (r Report) {
 	r.Cases, r.NotCounted = map[Fault]int{}, map[string]string{}
 	r.addUnswept(s.calm)
 	r.rival = s.calm.rival
+	r.writes, r.hasSweptWriter = s.calm.writesToStrike(), len(s.calm.writes) > 0
 	progress, strayNames := newProgress(t, len(strikes)), s.selection.strayNames(strikes)
 	for i, next := range strikes {
 		mayBegin := func(t *testing.T) bool { return !s.full.inRealTime() || progress.begin(t, i, next.name) }

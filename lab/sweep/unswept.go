@@ -34,6 +34,55 @@ func (j *journal) sweptWrites() []write {
 	return lists.Map(lists.Filter(j.ofOperation(), isOwnWrite), writeOf)
 }
 
+// operationsWrites describes the writes of the operation, through any client. The lab's own clients also carry its
+// load, so their writes count only if the operation itself sends them.
+func (j *journal) operationsWrites() (texts []string) {
+	isOperationsWrite := func(e exchange) bool {
+		isOperations := e.isFromOperation || !e.route.IsLabs
+		return isOperations && e.inOperation && !e.inRival && e.isWrite()
+	}
+	for _, e := range j.filter(isOperationsWrite) {
+		texts = lists.AppendNew(texts, e.describeWrite())
+	}
+	return texts
+}
+
+func (e exchange) describeWrite() string {
+	return writeOf(e).String() + " (from " + e.route.Client + ")"
+}
+
+// writesToStrike returns the writes of which a sweep must strike at least one. An operation that only feeds the swept
+// subscriber or worker has none.
+func (calm outcome) writesToStrike() []string {
+	listens := func(p point) bool { return p.kind == traffic.Blocking || p.kind == traffic.Subscribed }
+	isFed := calm.hasMessages || slices.ContainsFunc(calm.commands, listens)
+	if isFed && len(calm.writes) == 0 {
+		return nil
+	}
+	return calm.allWrites
+}
+
+// isAtWrite reports whether a case strikes a write, or the message that a write has caused.
+func (s strike) isAtWrite() bool {
+	if s.command == "MULTI" || s.command == "EXEC" {
+		return len(s.calm.writes) > 0
+	}
+	return isWrite(s.command, s.point.kind) || s.isMessage()
+}
+
+// whyNoWriteCounts returns why a sweep has struck none of its operation's writes, or "".
+func (r Report) whyNoWriteCounts() string {
+	if len(r.writes) == 0 || r.hasStruckWrite {
+		return ""
+	}
+	text := "the operation writes, but none of its writes got a fault: " + joinFirst(r.writes, maxNamedWrites, ", ")
+	if r.hasSweptWriter {
+		return text + "\nChoose faults that fit these writes" + r.describeNotCounted()
+	}
+	return text + "\nPass the client that writes to l.Adopt without a Dialer, or give it c.Dialer(). " +
+		"If these writes aren't the operation's, move them before Case.Run or into Case.Rival"
+}
+
 // unsweptWrites describes the writes during the operation at which no case has a fault.
 func (c *Case) unsweptWrites(swept []write) (texts []string) {
 	isOfOtherClient := func(e exchange) bool {
@@ -41,7 +90,7 @@ func (c *Case) unsweptWrites(swept []write) (texts []string) {
 		return !movesSlot && e.inOperation && !e.inRival && e.route.Client != ClientName && e.isWrite()
 	}
 	for _, e := range c.journal.filter(isOfOtherClient) {
-		texts = lists.AppendNew(texts, writeOf(e).String()+" (from "+e.route.Client+")")
+		texts = lists.AppendNew(texts, e.describeWrite())
 	}
 	if c.strike != nil {
 		for _, w := range c.calm.newWrites(swept) {
