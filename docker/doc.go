@@ -2,7 +2,7 @@
 // a lab.
 //
 //	func TestMyService(t *testing.T) {
-//		c, err := docker.RunCluster(t.Context(), docker.Masters(3), docker.Replicas(1), docker.Lab(lab.Strict()))
+//		c, err := docker.RunCluster(t.Context(), docker.Masters(3), docker.Replicas(1))
 //		docker.CleanupContainer(t, c)
 //		if err != nil {
 //			t.Fatal(err)

@@ -13,7 +13,7 @@ import (
 // This example needs Docker. It starts a master, two replicas and three sentinels, and writes to the master.
 func Example() {
 	ctx := context.Background()
-	d, err := docker.RunSentinel(ctx, docker.Replicas(2), docker.Lab(lab.Strict()))
+	d, err := docker.RunSentinel(ctx, docker.Replicas(2))
 	if err != nil {
 		panic(err)
 	}

@@ -1,7 +1,7 @@
 // Package lab runs topologies of Redis nodes on one machine, breaks them on purpose and reports what happened. The lessons are built on
 // it, and any Go test can use it:
 //
-//	l := inproc.Run(t, lab.Sentinel(3, 2, lab.Set("down-after-milliseconds", "1500")), lab.Strict())
+//	l := inproc.Run(t, lab.Sentinel(3, 2, lab.Set("down-after-milliseconds", "1500")))
 //	old := l.Master(t)
 //	old.Kill()
 //	master, err := l.WaitFailover(t.Context(), lab.MyMaster, old.Addr())

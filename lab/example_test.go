@@ -13,7 +13,7 @@ import (
 // startExampleLab does what lab.Run does in a test.
 func startExampleLab(t lab.Topology) *lab.Lab {
 	ctx := context.Background()
-	l, err := lab.Start(ctx, t, inproc.New(), lab.Strict())
+	l, err := lab.Start(ctx, t, inproc.New())
 	if err != nil {
 		panic(err)
 	}

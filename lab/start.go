@@ -49,7 +49,7 @@ const CAFile = certs.CAFile
 // WithTLS secures all connections: those of clients, between nodes, and of sentinels. The lab creates the certificates. Its own clients and
 // its Dialer connect with TLS; a client that dials the nodes itself needs [Lab.TLSConfig]:
 //
-//	l := lab.Run(t, lab.Cluster(3, 1), inproc.New(), lab.WithTLS(), lab.Strict())
+//	l := lab.Run(t, lab.Cluster(3, 1), inproc.New(), lab.WithTLS())
 //	c := redis.NewClusterClient(&redis.ClusterOptions{Addrs: []string{l.MustNode("node-1").Addr()}, TLSConfig: l.TLSConfig()})
 //
 // Programs outside of the test find ca.crt, redis.crt and redis.key in the folder of [Lab.Dir]. Nodes also accept clients without a

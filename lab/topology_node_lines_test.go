@@ -51,6 +51,7 @@ func playOnSim(t *testing.T, text string) (err error) {
 func TestZonesAndHostsFailAsOne(t *testing.T) {
 	if err := playOnSim(t, `topology sentinel zones=3 down-after-milliseconds=2000
 		node node-2 replica-priority=0
+		node node-3 port=12003
 		3s  kill sentinel-1
 		3s  kill zone-a
 		4s  expect node-1 down
@@ -59,7 +60,7 @@ func TestZonesAndHostsFailAsOne(t *testing.T) {
 		10s restart zone-a
 		30s isolate host-3
 		40s expect master node-1
-		40s expect sentinel-3 never logs +sdown master mymaster 127.0.0.1 47002
+		40s expect sentinel-3 never logs +sdown master mymaster 127.0.0.1 12003
 		40s expect sentinel-3 logs +sdown sentinel at least 3 times
 		40s heal host-3 *
 		60s expect sentinel-3 logs +switch-master at least 2 times`); err != nil {

@@ -29,7 +29,7 @@ func TestHashTagsKeepKeysTogether(t *testing.T) {
 		if err := rdb.MSet(ctx, "{ann}:name", "Ann", "{ann}:city", "Oslo").Err(); err != nil {
 			t.Errorf("MSET with a hash tag: %v", err)
 		}
-	}, lab.Strict())
+	})
 }
 
 func TestReplicaWinsTheElection(t *testing.T) {
@@ -58,7 +58,7 @@ func TestReplicaWinsTheElection(t *testing.T) {
 		if got != "hello" {
 			t.Errorf("after the election, GET = %q, %v; want hello", got, err)
 		}
-	}, lab.Strict())
+	})
 }
 
 func TestClientFollowsAReshard(t *testing.T) {
@@ -78,5 +78,5 @@ func TestClientFollowsAReshard(t *testing.T) {
 		if got, err := rdb.Get(ctx, "foo").Result(); got != "bar" { // node-3 replies MOVED, and the client follows
 			t.Errorf("after the reshard, GET = %q, %v; want bar", got, err)
 		}
-	}, lab.Strict())
+	})
 }

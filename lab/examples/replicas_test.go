@@ -35,5 +35,5 @@ func TestReplicaServesReadsUntilYouPromoteIt(t *testing.T) {
 		if err := replica.Set(ctx, "greeting", "bye", 0).Err(); err != nil {
 			t.Errorf("SET after the promotion: %v", err)
 		}
-	}, lab.Strict())
+	})
 }

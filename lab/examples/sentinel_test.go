@@ -33,5 +33,5 @@ func TestSentinelsReplaceADeadMaster(t *testing.T) {
 		if got, err := rdb.Incr(ctx, "visits").Result(); got != 2 {
 			t.Errorf("after the failover, INCR = %d, %v; want 2", got, err)
 		}
-	}, lab.Strict())
+	})
 }

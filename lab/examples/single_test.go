@@ -30,5 +30,5 @@ func TestAppendOnlyFileSurvivesACrash(t *testing.T) {
 		if got, err := rdb.Get(ctx, "greeting").Result(); got != "hello" {
 			t.Errorf("after the restart, GET = %q, %v; want hello", got, err)
 		}
-	}, lab.Strict())
+	})
 }

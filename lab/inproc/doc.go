@@ -4,7 +4,7 @@
 // up. [Sim] gives them an in-memory network, for use inside a testing/synctest bubble. There, waiting for minutes takes milliseconds:
 //
 //	func TestReplicaCatchesUp(t *testing.T) {
-//		l := inproc.Run(t, lab.OneToMany(2), lab.Strict())
+//		l := inproc.Run(t, lab.OneToMany(2))
 //		checkMyService(t, l.MustNode("node-2").Addr())
 //	}
 //
@@ -16,7 +16,7 @@
 //			if err != nil || info["master_link_status"] != "down" {
 //				t.Errorf("link = %q, %v; want down", info["master_link_status"], err)
 //			}
-//		}, lab.Strict())
+//		})
 //	}
 //
 // Tests that use [Run] may be parallel. Tests that use [Simulate] may not, and their code must follow the rules in its

@@ -11,7 +11,7 @@ import (
 func ExampleRun() {
 	var t *testing.T // the test's own
 
-	l := inproc.Run(t, lab.OneToMany(2), lab.Strict()) // closed with the test
+	l := inproc.Run(t, lab.OneToMany(2)) // closed with the test
 	if err := l.MustNode("node-1").Kill(); err != nil {
 		t.Fatal(err)
 	}
@@ -46,5 +46,5 @@ func ExampleSimulate() {
 		if r := l.Ledger().Report(); r.Lost > 0 {
 			t.Errorf("%d of %d acknowledged writes are lost", r.Lost, r.Acknowledged)
 		}
-	}, lab.Strict())
+	})
 }

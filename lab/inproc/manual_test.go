@@ -65,7 +65,7 @@ func TestAFailoverInSimulatedTime(t *testing.T) {
 		if err := s.order(t.Context(), "7"); err != nil { // 30 simulated seconds later, a few real milliseconds
 			t.Error(err)
 		}
-	}, lab.Strict())
+	})
 }
 
 func TestWhichOrdersAreLost(t *testing.T) {
@@ -93,7 +93,7 @@ func TestWhichOrdersAreLost(t *testing.T) {
 		if err != nil || !slices.Equal(lost, []string{"2"}) {
 			t.Errorf("lost: %v, %v", lost, err)
 		}
-	}, lab.Strict())
+	})
 }
 
 func TestOrdersReuseTheirConnection(t *testing.T) {
@@ -109,7 +109,7 @@ func TestOrdersReuseTheirConnection(t *testing.T) {
 		if open, total := n.Connections(); open > 0 || total > 1 {
 			t.Errorf("%d of %d connections are still open", open, total)
 		}
-	}, lab.Strict())
+	})
 }
 
 func TestBadAnswersAndADayLater(t *testing.T) {
@@ -126,7 +126,7 @@ func TestBadAnswersAndADayLater(t *testing.T) {
 		if n := c.Exists(ctx, "cart:7").Val(); n != 0 {
 			t.Error("the cart is still there")
 		}
-	}, lab.Strict())
+	})
 }
 
 func TestOrdersSurvive(t *testing.T) {
@@ -172,5 +172,5 @@ func TestOrderMeetsTheFault(t *testing.T) {
 		if sets, err := n.Calls(t.Context(), "set"); sets != 2 { // the lost one, and its retry
 			t.Errorf("SET ran %d times (%v), so the order has missed the fault", sets, err)
 		}
-	}, lab.Strict())
+	})
 }

@@ -18,7 +18,7 @@ import (
 //		if err == nil {
 //			l.Master(t).Check(t, "points", "70")
 //		}
-//	}, sweep.WithExpiryAndCancel(), sweep.Lab(lab.Strict()))
+//	}, sweep.WithExpiryAndCancel())
 //
 // The test fails at the first case that fails or can't be judged. It must not be parallel, unless the option
 // sweep.InRealTime chooses another backend. The manual is lab/SWEEP.md.

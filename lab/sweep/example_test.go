@@ -27,6 +27,6 @@ func Example() {
 			if points := l.Master(t).Get("points"); err == nil && points != "70" {
 				t.Errorf("points = %q after a success, want 70", points)
 			}
-		}, sweep.WithExpiryAndCancel(), sweep.Lab(lab.Strict()))
+		}, sweep.WithExpiryAndCancel())
 	}
 }

@@ -64,7 +64,7 @@ func WithLostWrites() Option { return func(s *settings) { s.losesWrites = true }
 //			if got := prices.Current(); got != "4" {
 //				t.Errorf("the service has the price %q, want 4", got)
 //			}
-//		}, sweep.Only(sweep.LoseMessage), sweep.Lab(lab.Strict()))
+//		}, sweep.Only(sweep.LoseMessage))
 //	}
 //
 // These rules apply:

@@ -8,7 +8,7 @@
 //		if l.Master(t).Get("visits") == "2" {
 //			t.Error("one visit was counted twice")
 //		}
-//	}, sweep.WithExpiryAndCancel(), sweep.Lab(lab.Strict()))
+//	}, sweep.WithExpiryAndCancel())
 //
 // The manual is lab/SWEEP.md.
 package sweep
