@@ -57,6 +57,8 @@ func TestTheNextStartHasTheChanges(t *testing.T) {
 		{"one-to-one", "replica x node-1", "one-to-many", "1 2>1 3>1"},
 		{"tree:1,1", "replica x node-1", "one-to-many", "1 2>1 3>1"},
 		{"one-to-one", "replica x unrecorded", "one-to-one", "1 2>1 x"},
+		{"one-to-one", "remove node-2 node-1; replica node-2 node-1; remove node-1 node-2; replica x node-2",
+			"one-to-one", "2 x>2"},
 		{"single", "sentinel s node-1", "single", "1 s@1"},
 		{"sentinel:1,1", "replica x node-2", "sentinel:1,1", "1>2 2 s1@2 x>2"},
 		{"sentinel:1,1", "replica x node-1; remove node-1 x; remove node-2 x; replica y x", "sentinel:1,1", "s1@x x y>x"},

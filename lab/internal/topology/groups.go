@@ -17,7 +17,8 @@ func (t Plan) Groups() (groups []view.Group) {
 		g := view.Group{Nodes: []string{n.ID}}
 		for i := 0; i < len(g.Nodes); i++ {
 			for _, o := range t.Nodes {
-				if o.Follows == g.Nodes[i] {
+				// While a kept folder's record is read, an added node may follow its removed namesake.
+				if o.Follows == g.Nodes[i] && !slices.Contains(g.Nodes, o.ID) {
 					g.Nodes = append(g.Nodes, o.ID)
 				}
 			}
