@@ -100,6 +100,9 @@ func (l *Lab) Adopt(client redis.UniversalClient) {
 	}
 	if !l.inBubble() {
 		network.Reaches = l.isNodeAddr // a sweep's own addresses lead to its nodes already
+		if warning := adopt.WarningInRealTime(client, l.isNodeAddr); warning != "" {
+			warnOnce(network.Caller + ": " + warning)
+		}
 	}
 	if isFromPracticeEnv(call) {
 		network.Dial, network.DialerName = nil, "env.Dialer"

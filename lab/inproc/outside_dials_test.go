@@ -6,6 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"os"
+	"os/exec"
+	"strings"
 	"testing"
 	"time"
 
@@ -186,7 +189,7 @@ func TestVerdictOnAnAdoptedClient(t *testing.T) {
 	}{
 		"default address": {
 			func(*lab.Lab, string) redis.UniversalClient { return plain("", nil) },
-			"…has never reached the lab: it dials localhost:6379…",
+			"…dials localhost:6379, which is none of the lab's…",
 		},
 		"slip in its name": {
 			func(l *lab.Lab, node string) redis.UniversalClient { return plain(node, l.Dialer("orders")) },
@@ -231,6 +234,38 @@ func TestVerdictOnAnAdoptedClient(t *testing.T) {
 		})
 		testkit.Match(t, "failures with "+name, v.failures, c.want)
 	}
+}
+
+func TestRingNeedsEachShardInTheLab(t *testing.T) {
+	v := verdictOf(t, lab.Single(), func(v *labVerdict, l *lab.Lab) {
+		shards := map[string]string{"a": l.Master(v).Addr(), "b": "cache:6380"}
+		ring := redis.NewRing(&redis.RingOptions{Addrs: shards, Dialer: l.Dialer("client")})
+		l.Adopt(ring)
+		for key := range 10 {
+			ring.Get(v.Context(), fmt.Sprint(key))
+		}
+	})
+	testkit.Match(t, "failures", v.failures, "…dials cache:6380, which is none of the lab's…")
+}
+
+func TestClientThatMissesTheLabGetsAWarning(t *testing.T) {
+	const childEnvVar = "TEST_MISSES_THE_LAB"
+	if os.Getenv(childEnvVar) == "" {
+		cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")
+		cmd.Env = append(os.Environ(), childEnvVar+"=1")
+		out, err := cmd.CombinedOutput()
+		testkit.Must(t, err)
+		testkit.Match(t, "output", strings.ReplaceAll(string(out), "\n", " "), "…dials cache:6379…MasterName…")
+		return
+	}
+	inproc.Run(t, lab.Single()).Adopt(redis.NewClient(&redis.Options{Addr: "cache:6379"})) // it sends nothing
+	inproc.Simulate(t, lab.Sentinel(1, 1), func(t *testing.T, l *lab.Lab) {
+		o := defaultFailoverOptions(l)
+		o.MasterName = "shop"
+		c := redis.NewFailoverClient(o)
+		l.Adopt(c)
+		c.Get(t.Context(), "price")
+	})
 }
 
 func TestFailureNamesAClusterClientsDialer(t *testing.T) {

@@ -144,6 +144,7 @@ func (cs *Clients) finderOf(n Network, client redis.UniversalClient, o *failover
 	if c, ok := client.(*redis.ClusterClient); ok {
 		f.isClusterWithDialer = c.Options().Dialer != nil && o == nil && n.Dial != nil
 	}
+	_, f.isRing = client.(*redis.Ring)
 	cs.finders = append(cs.finders, f)
 	return f, true
 }

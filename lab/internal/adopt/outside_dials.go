@@ -4,8 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"net/http/httptrace"
+	"reflect"
+	"regexp"
+	"slices"
 	"strings"
 	"sync/atomic"
 
@@ -24,6 +28,8 @@ type dialRecord struct {
 	mistake      atomic.Pointer[string] // the first one that fails the test
 	hasFailed    atomic.Bool            // a dial has
 	hasGivenUp   atomic.Bool            // asking the sentinels has failed, and not for lack of time
+	hasNoMaster  atomic.Bool            // the sentinels didn't know its master's name
+	hasMaster    atomic.Bool            // they did
 	lacksTLS     atomic.Bool            // the lab has done a handshake that its options don't ask for
 }
 
@@ -119,9 +125,17 @@ func (f *masterFinder) noteAnswer(ctx context.Context, err error) {
 	switch {
 	case err == nil:
 		f.dials.hasDialedLab.Store(true) // its dialer may be the backend's; dialHook sees a real socket
+		f.dials.hasMaster.Store(true)
+	case isUnknownMaster(err):
+		f.dials.hasNoMaster.Store(true)
 	case ctx.Err() == nil && !isClosing && !errors.Is(err, ErrKilled):
 		f.dials.hasGivenUp.Store(true)
 	}
+}
+
+// isUnknownMaster reports whether a sentinel has answered that it watches no master of the name that it was asked for.
+func isUnknownMaster(err error) bool {
+	return errors.Is(err, redis.Nil) || strings.Contains(err.Error(), "No such master")
 }
 
 // lacksDialer reports whether a failover client has asked the sentinels past the lab. go-redis keeps such a client's
@@ -191,13 +205,18 @@ func (f *masterFinder) addFindings(found *Findings) {
 		found.Failures = append(found.Failures, at+*mistake)
 	case f.network.ForbidsSockets && f.lacksDialer():
 		found.Failures = append(found.Failures, at+f.leftLabText())
-	case unknownAddr != nil && !f.dials.hasFoundLab.Load():
+	case unknownAddr != nil:
+		// A client of sentinels or of a cluster can do without one of its addresses. A ring needs each.
+		needsIt := f.isRing || !f.dials.hasFoundLab.Load()
 		text := at + fmt.Sprintf(unknownAddrFormat, *unknownAddr)
-		if strings.HasSuffix(*unknownAddr, ":6379") || strings.HasSuffix(*unknownAddr, ":26379") {
-			found.Failures = append(found.Failures, text) // a default or production's address
+		if needsIt && hasUsualPort(*unknownAddr) {
+			found.Failures = append(found.Failures, text)
 		} else {
 			found.Warnings = append(found.Warnings, text) // the test may want an address where nobody listens
 		}
+	}
+	if f.dials.hasNoMaster.Load() && !f.dials.hasMaster.Load() {
+		found.Warnings = append(found.Warnings, at+unknownMasterText)
 	}
 	if f.dials.lacksTLS.Load() {
 		found.Warnings = append(found.Warnings, at+missingTLSText)
@@ -207,9 +226,42 @@ func (f *masterFinder) addFindings(found *Findings) {
 	}
 }
 
+// usualPort matches the ports that servers have by default or by habit, as in production's configuration.
+var usualPort = regexp.MustCompile(`:(2?63(79|8\d)|700\d)$`)
+
+func hasUsualPort(addr string) bool { return usualPort.MatchString(addr) }
+
+// WarningInRealTime returns a warning if a client has a usual address of Redis that isn't the lab's, or else "".
+// Any other address may be that of the test's own proxy.
+func WarningInRealTime(client redis.UniversalClient, isOurs func(addr string) bool) string {
+	var addrs []string
+	switch c := unwrap(reflect.ValueOf(client), maxWrappers).(type) {
+	case *redis.Client:
+		if goredis.IsDefaultDialer(c.Options().Dialer) {
+			addrs = []string{c.Options().Addr}
+		}
+	case *redis.ClusterClient:
+		if c.Options().Dialer == nil {
+			addrs = c.Options().Addrs
+		}
+	case *redis.Ring:
+		if c.Options().Dialer == nil {
+			addrs = slices.Sorted(maps.Values(c.Options().Addrs))
+		}
+	}
+	for _, addr := range addrs {
+		if hasUsualPort(addr) && !isOurs(strings.Replace(addr, "localhost:", "127.0.0.1:", 1)) {
+			return fmt.Sprintf(unknownAddrFormat, addr)
+		}
+	}
+	return ""
+}
+
 const (
-	unknownAddrFormat = "the adopted client has never reached the lab: it dials %s, which is none of the lab's " +
-		"addresses. Give it a node's Addr, or l.UnusedAddr for an address where nobody listens"
+	unknownAddrFormat = "the adopted client dials %s, which is none of the lab's addresses. " +
+		"Give it a node's Addr, or l.UnusedAddr for an address where nobody listens"
+	unknownMasterText = "the failover client has never found a master, because the sentinels don't know its " +
+		"MasterName. Unless the topology names another, that is lab.MyMaster"
 	missingTLSText = "the failover client has no TLSConfig, so the lab's dialer has done TLS for it. " +
 		"Give it TLSConfig: l.TLSConfig(), as it needs one in production"
 	clusterDialerText = "this cluster client has a Dialer, with which go-redis stays with a dead master for about a " +

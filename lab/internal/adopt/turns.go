@@ -26,6 +26,7 @@ type masterFinder struct {
 
 	dials               dialRecord
 	isClusterWithDialer bool
+	isRing              bool
 
 	backgroundDials atomic.Int32
 	offers          chan (<-chan dialResult) // from background dials that can finish without waiting
