@@ -160,6 +160,8 @@ type unknownNameError struct{ error }
 
 func (e unknownNameError) Unwrap() error { return e.error }
 
+func (e unknownNameError) Is(target error) bool { return target == faultlog.ErrUnknownName }
+
 // change describes a fault that changes the state of the lab.
 func change(line string) faultlog.Fault { return faultlog.Fault{Line: line} }
 

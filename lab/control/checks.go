@@ -156,7 +156,14 @@ func (s *Server) checkWholeLife(ctx context.Context, find writeFinder) (Checks, 
 	slips := s.slips(s.opts.KeepChecks)
 	all, h := s.wholeLife()
 	all.add(s.unaskedFindings(ctx, h, find))
-	return s.describe(all, slips)
+	c, err := s.describe(all, slips)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.refusedFaults) > 0 {
+		c.Slips, c.Mistakes = append(c.Slips, s.refusedFaults...), append(c.Mistakes, s.refusedFaults...)
+		c.Verdict = verdict.All(c.Verdict, verdict.NotJudged)
+	}
+	return c, err
 }
 
 // wholeLife returns a copy of the findings before the last reset, and the history since then.

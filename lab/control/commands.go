@@ -2,6 +2,7 @@ package control
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/internal/adminconn"
 	"redislab/lab/internal/fault"
+	"redislab/lab/internal/faultlog"
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/spelling"
 	"redislab/lab/netfault"
@@ -97,6 +99,7 @@ func (s *Server) execInLab(ctx context.Context, words []string) (Reply, error) {
 		return Reply{}, badCommand(err)
 	}
 	if err := s.checkClientNames(line); err != nil {
+		s.noteRefusedFault(err)
 		return Reply{}, err
 	}
 	var found findings
@@ -105,6 +108,10 @@ func (s *Server) execInLab(ctx context.Context, words []string) (Reply, error) {
 	}
 	answer, err := s.lab.Exec(ctx, line)
 	if err != nil {
+		spec, _ := lab.LookupCommand(line)
+		if spec.Meets == lab.MeetsConnections && errors.Is(err, faultlog.ErrUnknownName) {
+			s.noteRefusedFault(err)
+		}
 		return Reply{}, err
 	}
 	r := Reply{Answer: answer}
@@ -118,18 +125,6 @@ func (s *Server) execInLab(ctx context.Context, words []string) (Reply, error) {
 		s.forgetProgram(found)
 	}
 	return r, s.syncGateways() // so that a node is reachable when restart has answered
-}
-
-// checkClientNames refuses a fault on a client that has no addresses: after a typo, a test would pass without any fault.
-func (s *Server) checkClientNames(line string) error {
-	s.clientsMu.Lock()
-	defer s.clientsMu.Unlock()
-	for _, word := range strings.Fields(strings.ReplaceAll(line, ",", " ")) {
-		if name, named := strings.CutPrefix(word, lab.ClientEnd+"-"); named && s.gateways[word] == nil && !strings.HasPrefix(line, "find ") {
-			return say.Errorf("there is no %s: send \"client %s\" first, and connect to the addresses in the reply", "没有 %s：请先发送 \"client %s\"，再连接回复中的地址", word, name)
-		}
-	}
-	return nil
 }
 
 // forgetProgram clears the checks, and closes connections that could still deliver commands of the last test.

@@ -70,6 +70,7 @@ type Server struct {
 	mappedPorts   map[int]int // where announcedHost offers our ports
 	history       *checkHistory
 	earlier       findings // before the last reset, see Options.KeepChecks
+	refusedFaults []string // the errors about links and clients that don't exist; likewise
 }
 
 var secretPattern = regexp.MustCompile(`^[A-Za-z0-9_-]{16,}$`)

@@ -91,13 +91,11 @@ func (s *scenarioRun) addTo(l *LessonResult, o Options) {
 		l.Played = append(l.Played, line.String())
 	}
 	l.addFigures(res, o.Lang)
+	l.doubtFaults(res, s.Scenario.IsFromSearch, o.Lang)
 	l.isReplay = s.Program == nil && len(s.Scenario.Expectations()) == 0
 	if l.isReplay {
 		l.judgeReplay(res, o)
-		return
-	}
-	l.doubtFaults(res, s.Scenario.IsFromSearch, o.Lang)
-	if len(l.Doubts) > 0 {
+	} else if len(l.Doubts) > 0 {
 		l.Status = "failed"
 	}
 }
@@ -105,29 +103,20 @@ func (s *scenarioRun) addTo(l *LessonResult, o Options) {
 // judgeReplay fails a replay unless each line was played, and has named something that exists. Its verdict is never
 // a pass.
 func (l *LessonResult) judgeReplay(res play.Result, o Options) {
-	for _, r := range res.Refused {
-		if r.IsFault() && !r.Struck {
-			l.doubt(refusedFault(r).In(o.Lang))
-		}
-	}
-	for _, e := range res.Faults {
-		if e.IsMistake() {
-			l.doubt(e.Problem.In(o.Lang))
-		}
-	}
-	if len(l.Doubts) > 0 || o.Strict {
-		l.Status = "failed"
-	}
-	if l.Error != "" || l.Status == "skipped" {
+	if l.Status != "passed" {
 		return
+	}
+	isRefusedFault := func(r lab.Refusal) bool { return r.IsFault() && !r.Struck }
+	mistake := slices.IndexFunc(res.Faults, lab.FaultEntry.IsMistake)
+	if mistake >= 0 && !slices.Contains(l.Doubts, res.Faults[mistake].Problem.In(o.Lang)) {
+		l.doubt(res.Faults[mistake].Problem.In(o.Lang))
+	}
+	if mistake >= 0 || slices.ContainsFunc(res.Refused, isRefusedFault) || o.Strict {
+		l.Status = "failed"
 	}
 	l.doubt(say.Sprintf(o.Lang,
 		`this is a replay, so nothing was checked: add a line such as "expect no lost writes" to %s`,
 		`这只是一次重放，没有检查任何内容：请在 %s 中加一行，例如 "expect no lost writes"`, l.File))
-}
-
-func refusedFault(r lab.Refusal) say.Text {
-	return say.Textf("the fault in line %d was refused, so it wasn't tested", "第 %d 行的故障被拒绝，因此没有测试到", r.Number)
 }
 
 // doubtFaults records the lines that may have tested nothing.
@@ -136,7 +125,7 @@ func (l *LessonResult) doubtFaults(res play.Result, isFromSearch bool, lang kit.
 		switch {
 		case r.Struck:
 		case r.IsFault():
-			l.doubt(refusedFault(r).In(lang))
+			l.doubt(say.Sprintf(lang, "the fault in line %d was refused, so it wasn't tested", "第 %d 行的故障被拒绝，因此没有测试到", r.Number))
 		case r.IsUnanswered && !isFromSearch:
 			l.doubt(say.Sprintf(lang, "the command in line %d got no reply", "第 %d 行的命令没有得到回复", r.Number))
 		}

@@ -28,6 +28,9 @@ import (
 	"redislab/lab/say"
 )
 
+// ErrUnknownName matches the lab's errors about a command or node that doesn't exist.
+var ErrUnknownName = errors.New("unknown name")
+
 // Subject is what a fault or repair must meet to have struck.
 type Subject string
 
