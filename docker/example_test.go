@@ -7,7 +7,6 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/docker"
-	"redislab/lab"
 )
 
 // This example needs Docker. It starts a master, two replicas and three sentinels, and writes to the master.

@@ -20,6 +20,7 @@ var neverDialled = map[string]string{
 	"lab/explore/player_test.go":                          "simulated network",
 	"lab/internal/deploy":                                 "it reads files, and has no network",
 	"lab/internal/nodeconf":                               "expected text",
+	"lab/internal/story":                                  "it reads texts, and has no network",
 	"node/bench/failover_test.go":                         "expected text",
 	"node/cluster":                                        "no sockets; a real server gets recording.ReservePorts",
 	"node/internal/wiretest/cluster_compat_test.go":       "refused in cluster mode",

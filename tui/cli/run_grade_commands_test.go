@@ -31,8 +31,8 @@ func TestRunWithACommand(t *testing.T) {
 		code int
 		says string
 	}{
-		{"a.txt -- true", 0, "true sent no Redis command"},
-		{"--speed 10 a.txt -- printenv REDISLAB_SPEED", 0, "10\na.txt"},
+		{"a.txt -- true", 1, "true sent no Redis command"},
+		{"--speed 10 a.txt -- printenv REDISLAB_SPEED", 1, "10\na.txt"},
 		{"--timeout 1s a.txt -- sleep 1000", 1, "not done within 1s"},
 		{"a.txt -- no-such-program", 2, "can't run no-such-program"},
 		{"single/first-node -- true", 2, "exactly one scenario file"},

@@ -41,7 +41,7 @@ func TestWhatIfCommand(t *testing.T) {
 		{"whatif conf --max-outage 1m --max-lost 1000", "100 lost (at worst 6040)", exitFailed},
 		{"whatif conf --max-outage 1m --max-lost 7000", "Writes come back after each", exitOK},
 		{"whatif conf --set save=\"\"", "say so with --max-lost all", exitFailed},
-		{"whatif conf --set save=\"\" --max-lost all", "which --max-lost all accepts", exitOK},
+		{"whatif conf --set save=\"\" --max-lost all", "A restart loses stored data in", exitOK},
 		{"whatif conf --max-lost most", "a number of writes, or all", exitUsage},
 		{"whatif conf --max-lost -1", "negative", exitUsage},
 		{"whatif compose.yaml", "under redis-1, add `--masterauth", exitFailed},
