@@ -228,10 +228,11 @@ func (tr *trial) checkMembers() {
 	}
 }
 
-// checkRemoval demands that the remaining nodes have all the keys that a removed one had.
+// checkRemoval demands that the remaining nodes, or the folders that were named, have all keys of a removed node.
 func (tr *trial) checkRemoval(id string, had keySet) {
 	tr.score.add("removed a node")
-	if lost := had.without(tr.holdings(tr.lab.Nodes()...), tr.deleted, had.libraries()); len(lost) > 0 {
+	lost := had.without(tr.holdings(tr.lab.Nodes()...), tr.deleted, had.libraries(), tr.keysInNamedFolders())
+	if len(lost) > 0 {
 		tr.fail("remove-node deletes the last copy", "only %s had %v", id, lost)
 	}
 }

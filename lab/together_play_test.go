@@ -194,6 +194,9 @@ func (tr *trial) accept(o outcome) error {
 	}
 	spec, args := lab.LookupCommand(o.line)
 	tr.saved.noteCommand(spec.Name, tr.isCluster())
+	if tr.keptDir != "" && strings.Contains(result, "before-remove") {
+		tr.acceptNotices([]string{result})
+	}
 	if o.err != nil {
 		return o.err
 	}
