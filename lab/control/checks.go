@@ -157,12 +157,7 @@ func (s *Server) checkWholeLife(ctx context.Context, find writeFinder) (Checks, 
 	all, h := s.wholeLife()
 	all.add(s.unaskedFindings(ctx, h, find))
 	c, err := s.describe(all, slips)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if len(s.refusedFaults) > 0 {
-		c.Slips, c.Mistakes = append(c.Slips, s.refusedFaults...), append(c.Mistakes, s.refusedFaults...)
-		c.Verdict = verdict.All(c.Verdict, verdict.NotJudged)
-	}
+	s.addMisspelled(&c)
 	return c, err
 }
 

@@ -2,7 +2,6 @@ package control
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -12,7 +11,6 @@ import (
 	"redislab/lab"
 	"redislab/lab/internal/adminconn"
 	"redislab/lab/internal/fault"
-	"redislab/lab/internal/faultlog"
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/spelling"
 	"redislab/lab/netfault"
@@ -78,6 +76,7 @@ func (s *Server) exec(ctx context.Context, line string) (r Reply, err error) {
 		r.Answer, err = s.sendToNode(ctx, words[0][1:], args)
 	default:
 		r, err = s.execInLab(ctx, words)
+		s.noteIfMisspelled(line, err)
 	}
 	r.OK = err == nil
 	return r, err
@@ -99,7 +98,6 @@ func (s *Server) execInLab(ctx context.Context, words []string) (Reply, error) {
 		return Reply{}, badCommand(err)
 	}
 	if err := s.checkClientNames(line); err != nil {
-		s.noteRefusedFault(err)
 		return Reply{}, err
 	}
 	var found findings
@@ -108,10 +106,6 @@ func (s *Server) execInLab(ctx context.Context, words []string) (Reply, error) {
 	}
 	answer, err := s.lab.Exec(ctx, line)
 	if err != nil {
-		spec, _ := lab.LookupCommand(line)
-		if spec.Meets == lab.MeetsConnections && errors.Is(err, faultlog.ErrUnknownName) {
-			s.noteRefusedFault(err)
-		}
 		return Reply{}, err
 	}
 	r := Reply{Answer: answer}

@@ -69,8 +69,8 @@ type Server struct {
 	announcedHost string
 	mappedPorts   map[int]int // where announcedHost offers our ports
 	history       *checkHistory
-	earlier       findings // before the last reset, see Options.KeepChecks
-	refusedFaults []string // the errors about links and clients that don't exist; likewise
+	earlier       findings         // before the last reset, see Options.KeepChecks
+	misspelled    []misspelledLine // likewise
 }
 
 var secretPattern = regexp.MustCompile(`^[A-Za-z0-9_-]{16,}$`)

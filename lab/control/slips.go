@@ -1,13 +1,17 @@
 package control
 
 import (
+	"errors"
 	"maps"
 	"slices"
 	"strings"
 
 	"redislab/lab"
+	"redislab/lab/internal/faultlog"
 	"redislab/lab/internal/lists"
 	"redislab/lab/say"
+	"redislab/lab/secret"
+	"redislab/lab/verdict"
 )
 
 // slips returns the program's faults and repairs that may have tested nothing: those since the last reset, or with
@@ -44,11 +48,41 @@ func (s *Server) checkClientNames(line string) error {
 	return nil
 }
 
-// noteRefusedFault keeps the error for the final check, since a script may ignore it.
-func (s *Server) noteRefusedFault(err error) {
+// misspelledLine is a line that the lab has refused for its wording. A script may have ignored that error.
+type misspelledLine struct {
+	problem     string
+	isLinkFault bool
+}
+
+// noteIfMisspelled keeps a line for the final check, if its error is about a name, a unit or its syntax.
+func (s *Server) noteIfMisspelled(line string, err error) {
+	if err == nil || !s.opts.KeepChecks {
+		return
+	}
+	_, syntaxErr := lab.ParseCommand(line)
+	isUnknown := errors.Is(err, faultlog.ErrUnknownName) || s.checkClientNames(line) != nil
+	if syntaxErr == nil && !isUnknown {
+		return
+	}
+	spec, _ := lab.LookupCommand(line)
+	problem := say.Sprintf(s.opts.Lang, "%q was refused: %s", "%q 被拒绝：%s", line, say.In(s.opts.Lang, err))
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.opts.KeepChecks && len(s.refusedFaults) < maxViolations {
-		s.refusedFaults = lists.AppendNew(s.refusedFaults, say.In(s.opts.Lang, err))
+	if len(s.misspelled) < maxViolations {
+		next := misspelledLine{secret.Hide(problem, line), spec.Meets == lab.MeetsConnections}
+		s.misspelled = lists.AppendNew(s.misspelled, next)
+	}
+}
+
+// addMisspelled adds the misspelled lines to the slips. One about a link or a client is a mistake.
+func (s *Server) addMisspelled(c *Checks) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, line := range s.misspelled {
+		c.Slips = append(c.Slips, line.problem)
+		c.Verdict = verdict.All(c.Verdict, verdict.NotJudged)
+		if line.isLinkFault {
+			c.Mistakes = append(c.Mistakes, line.problem)
+		}
 	}
 }

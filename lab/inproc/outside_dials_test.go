@@ -191,6 +191,9 @@ func TestVerdictOnAnAdoptedClient(t *testing.T) {
 			func(*lab.Lab, string) redis.UniversalClient { return plain("", nil) },
 			"…dials localhost:6379, which is none of the lab's…",
 		},
+		"a node's name": {
+			func(*lab.Lab, string) redis.UniversalClient { return plain("node-1", nil) }, "…dials node-1, which…",
+		},
 		"slip in its name": {
 			func(l *lab.Lab, node string) redis.UniversalClient { return plain(node, l.Dialer("orders")) },
 			`…can't dial: a client's name is "client" or starts with "client-", unlike "orders"`,

@@ -75,7 +75,7 @@ func TestUpCopiesTheDataBeforeItRepairs(t *testing.T) {
 func TestUpExitsAsItsVerdictSays(t *testing.T) {
 	const twoTests = writeAndKillMaster + "redislab ctl reset; " + writeAndKillMaster + "redislab ctl reset"
 	const safeWrite = "redislab ctl @node-1 set order:1 tea; redislab ctl acked order:1; "
-	for _, c := range testset.Variants(7, []struct {
+	for _, c := range testset.Variants(9, []struct {
 		flags, script string
 		status        int
 		want          string
@@ -84,8 +84,10 @@ func TestUpExitsAsItsVerdictSays(t *testing.T) {
 		{"", "redislab ctl acked order:1; ! redislab ctl check", exitOK, "lost 1 of 1"},
 		{"", "redislab ctl cut node-1 node-2 bus", exitFailed, "not judged: "},
 		{"", "redislab ctl cut node-1 node-2 bus; redislab ctl check || echo refused >&2", exitFailed, "refused"},
-		{"", "redislab ctl isolate client-shop || true", exitFailed, "not judged: there is no client-shop"},
-		{"", "redislab ctl cut node-1 node-9 || true", exitFailed, `not judged: no node "node-9"`},
+		{"", "redislab ctl isolate client-shop || true", exitFailed, "was refused: there is no client-shop"},
+		{"", "redislab ctl cut node-1 node-9 || true", exitFailed, `not judged: "cut node-1 node-9" was refused`},
+		{"", "redislab ctl delay client master 200 2>&1 || true", exitFailed, "not judged: "},
+		{"", "redislab ctl kill node2 2>&1 || true", exitOK, `warning: "kill node2" was refused`},
 		{"", "redislab ctl resume node-1", exitOK, "redislab: warning: "},
 		{"--strict", "redislab ctl resume node-1", exitFailed, "not judged: "},
 		{"", safeWrite + "redislab ctl pause node-1", exitOK, ""},

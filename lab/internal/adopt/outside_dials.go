@@ -209,7 +209,8 @@ func (f *masterFinder) addFindings(found *Findings) {
 		// A client of sentinels or of a cluster can do without one of its addresses. A ring needs each.
 		needsIt := f.isRing || !f.dials.hasFoundLab.Load()
 		text := at + fmt.Sprintf(unknownAddrFormat, *unknownAddr)
-		if needsIt && hasUsualPort(*unknownAddr) {
+		lacksPort := !strings.Contains(*unknownAddr, ":")
+		if lacksPort || (needsIt && hasUsualPort(*unknownAddr)) {
 			found.Failures = append(found.Failures, text)
 		} else {
 			found.Warnings = append(found.Warnings, text) // the test may want an address where nobody listens
