@@ -28,7 +28,8 @@ func verdictsOf(t *testing.T, seed uint64, text string) (all []lab.Verdict) {
 	}
 	topology, _ := s.Topology()
 	inproc.Repeat(t, seed, func(t *testing.T, b *inproc.Backend) {
-		l, err := lab.Start(t.Context(), topology, b, lab.HoldFailoversUntilReady()) // some faults would fail a bound test
+		// Some of the faults would fail a test that is bound to the lab.
+		l, err := lab.Start(t.Context(), topology, b, lab.HoldFailoversUntilReady())
 		testkit.Must(t, err)
 		defer func() { testkit.Must(t, l.Close()) }()
 		testkit.Must(t, l.WaitReady(t.Context()))

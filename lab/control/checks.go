@@ -254,7 +254,9 @@ func (s *Server) checkCommand(ctx context.Context, _ []string) (Reply, error) {
 	if err != nil {
 		return Reply{Checks: &c}, err
 	}
-	result := answeredCheck{writes: c.Acked, faults: s.lab.TypedFaults(), violations: len(found.violations), lost: c.Lost}
+	result := answeredCheck{
+		writes: c.Acked, faults: s.lab.TypedFaults(), violations: len(found.violations), lost: c.Lost,
+	}
 	h.mu.Lock()
 	h.lastCheck = result
 	h.mu.Unlock()

@@ -74,7 +74,8 @@ func TestProposalsChangeTheUsersFiles(t *testing.T) {
 				after, _ := (&twin.Report{Failures: p.Better}).Find(death)
 				steps, isBetter = steps+fmt.Sprint(p.Steps), isBetter || after.IsBack
 			}
-			if r.Verdict == verdict.Passed || death.IsBack || !isBetter || !regexp.MustCompile(c.steps).MatchString(steps) || strings.Contains(steps, "host of its own") {
+			hasSteps := regexp.MustCompile(c.steps).MatchString(steps) && !strings.Contains(steps, "host of its own")
+			if r.Verdict == verdict.Passed || death.IsBack || !isBetter || !hasSteps {
 				t.Errorf("got\n%swant a death without writes, and %s to bring them back", summary(r), c.steps)
 			}
 			if death.NeedsFastDNS() != (name == "sentinels by name") {

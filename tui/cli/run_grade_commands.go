@@ -71,7 +71,8 @@ func runCommand(root *settings) *cobra.Command {
 			"its status. No time limit applies unless you set --timeout.\n" + programHelp,
 		Example: "  redislab run all\n  redislab run --mode do --backend redis replication\n  redislab run --json single/first-node\n" +
 			"  redislab run --main-route document-4\n" +
-			"  redislab run --backend sim --runs 20 --junit report.xml outage.txt\n  redislab run --speed 10 outage.txt -- mvn test",
+			"  redislab run --backend sim --runs 20 --junit report.xml outage.txt\n" +
+			"  redislab run --speed 10 outage.txt -- mvn test",
 		RunE: func(cmd *cobra.Command, words []string) error {
 			junit, err := verdictFile(cmd, "--junit", f.junitPath, isJUnit, words)
 			if err != nil {
@@ -112,7 +113,8 @@ func runCommand(root *settings) *cobra.Command {
 	cmd.Flags().BoolVar(&f.mainRoute, "main-route", false,
 		"run only the steps of a document that the screen shows, and its tasks")
 	cmd.Flags().StringVar(&f.junitPath, "junit", "", "also write the results to `FILE` as JUnit XML")
-	cmd.Flags().BoolVar(&f.strict, "strict", false, "also fail a replay, and a COMMAND that doesn't use Redis after the first fault")
+	cmd.Flags().BoolVar(&f.strict, "strict", false,
+		"also fail a replay, and a COMMAND that doesn't use Redis after the first fault")
 	cmd.Flags().IntVar(&f.runs, "runs", 1, "play each scenario `N` times, on sim with one seed after the other, and report the range of outcomes")
 	cmd.Flags().Uint64Var(&f.seed, "seed", 1, "the seed `N` of a scenario on --backend sim")
 	return cmd

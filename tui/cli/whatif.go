@@ -73,8 +73,9 @@ func whatIfCommand(root *settings) *cobra.Command {
 		Long: "Build a twin of your own Redis from its files, and fail each node, host and zone in simulated time.\n\n" +
 			"PATH is a Compose file, Helm values, or what redislab explain reads; - reads the latter from standard input.\nIt connects to nothing, and runs nothing from the input.\n" +
 			"A line of the zones file has ZONE, ZONE/HOST or /HOST, and then the hosts or nodes that are there.\n\n" +
-			"The exit status is 0 if writes always come back, and 2 for unusable input. It is 1 if they don't, if a failure\n" +
-			"loses the data set, if a node can't start, if a limit is passed, or if it can't tell.\nWith --set, it is about the changed twin.",
+			"The exit status is 0 if writes always come back, and 2 for unusable input. It is 1 if they don't,\n" +
+			"if a failure loses the data set, if a node can't start, if a limit is passed, or if it can't tell.\n" +
+			"With --set, it is about the changed twin.",
 		Example: "  redislab whatif compose.yaml --max-outage 10s\n" +
 			"  redislab whatif conf/ --zones zones.txt\n  redislab whatif conf/ --set down-after-milliseconds=5000 --set sentinel-2.host=spare",
 		RunE: root.withLanguage(func(cmd *cobra.Command, paths []string, lang kit.Lang) error {

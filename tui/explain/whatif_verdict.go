@@ -46,7 +46,9 @@ func (p WhatIf) headline(r *twin.Report) string {
 	failed := r.Failed()
 	down := countFailures(failed, func(f twin.Failure) bool { return !f.IsBack && !f.NeedsFastDNS() })
 	slow := countFailures(failed, func(f twin.Failure) bool { return !f.IsBack && f.NeedsFastDNS() })
-	emptied := countFailures(failed, func(f twin.Failure) bool { return f.IsBack && f.LosesData() && !r.Limits.Excuses(f) })
+	emptied := countFailures(failed, func(f twin.Failure) bool {
+		return f.IsBack && f.LosesData() && !r.Limits.Excuses(f)
+	})
 	weakened := countFailures(r.Failures, func(f twin.Failure) bool { return f.Verdict == verdict.Passed && len(f.Unsynced) > 0 })
 	unmodelled := countFailures(r.Failures, func(f twin.Failure) bool { return len(f.Unmodelled) > 0 })
 	add(down, "Writes don't come back after %d of %d single failures.", "%[2]d 种单点故障中，有 %[1]d 种发生后写入无法恢复。")
