@@ -226,7 +226,7 @@ func followGuide(t *testing.T, u *freshCloneUser, shop string) {
 	if want := duration.ReplaceAllString(sweep[1], ""); !strings.Contains(out, want) {
 		t.Errorf("the sweep prints:\n%s\nThe guide shows:\n%s", out, want)
 	}
-	save("sweep_test.go", strings.Replace(sweep[0], "c.Dialer()", "c.Dialer(), MaxRetries: -1", 1))
+	save("sweep_test.go", strings.Replace(sweep[0], "Addr()}", "Addr(), MaxRetries: -1}", 1))
 	out = u.run(shop, "go test -v -run 'TestRedeem|TestCluster'")
 	if !strings.Contains(out, "--- PASS: TestRedeem ") || !strings.Contains(out, "--- PASS: TestCluster ") {
 		t.Errorf("want both tests to pass:\n%s", out)
