@@ -135,7 +135,7 @@ func TestSimulatedTestHoldsItsPorts(t *testing.T) {
 func TestForgottenAdoptFailsTheTest(t *testing.T) {
 	failsWith(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
 		c := redis.NewClient(&redis.Options{Addr: l.Master(t).Addr()})
-		defer c.Close()
+		defer func() { _ = c.Close() }()
 		c.Get(t.Context(), "price")
 	}, "outside the simulated network. Pass it to l.Adopt")
 }

@@ -130,8 +130,9 @@ func PrintSummary(w io.Writer, s Summary, lang kit.Lang) {
 		for _, series := range s.Series {
 			fmt.Fprintln(w, series.text(lang))
 		}
-		fmt.Fprintln(w, say.Sprintf(lang, "%s: on %s: %s; checks %d/%d; %.1fs", "%s：后端 %s，%s；检查 %d/%d；%.1f 秒",
-			word, where, s.verdictCounts().In(lang), s.Score.Passed, s.Score.Total, s.Seconds))
+		last := say.Sprintf(lang, "%s: on %s: %s; checks %d/%d; %.1fs", "%s：后端 %s，%s；检查 %d/%d；%.1f 秒",
+			word, where, s.verdictCounts().In(lang), s.Score.Passed, s.Score.Total, s.Seconds)
+		_, _ = fmt.Fprintln(w, last) // the exit status still has the result
 		return
 	}
 	if slices.ContainsFunc(s.Lessons, LessonResult.wasInterrupted) { // only the JSON counts that lesson as failed

@@ -74,8 +74,9 @@ func Hold(count int, reply string, onSend func(first byte)) *Ports {
 }
 
 func refuse(ctx context.Context, conn net.Conn, reply string, onSend func(byte)) {
-	defer conn.Close()
-	defer context.AfterFunc(ctx, func() { _ = conn.Close() })() // a pool may keep it without ever sending
+	hangUp := func() { _ = conn.Close() } // the reply needn't arrive
+	defer hangUp()
+	defer context.AfterFunc(ctx, hangUp)() // a pool may keep it without ever sending
 	request := make([]byte, 4096)
 	if _, err := conn.Read(request); err == nil {
 		onSend(request[0])

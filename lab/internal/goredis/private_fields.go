@@ -42,7 +42,7 @@ func Original(c *redis.Client) *redis.Client {
 	if len(hooks.Index) != 2 { // not a field of baseClient
 		return c
 	}
-	type methodValue struct{ code, receiver unsafe.Pointer }
+	type methodValue struct{ _, receiver unsafe.Pointer } // after the address of its code
 	receiver := (*(**methodValue)(dial.Addr().UnsafePointer())).receiver
 	originalBase := unsafe.Add(receiver, -int(hooks.Offset))
 	if originalBase == base.UnsafePointer() {
