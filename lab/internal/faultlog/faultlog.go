@@ -29,7 +29,7 @@ import (
 )
 
 // ErrUnknownName matches the lab's errors about a command or node that doesn't exist.
-var ErrUnknownName = errors.New("unknown name")
+var ErrUnknownName = say.Errorf("unknown name", "未知的名称")
 
 // Subject is what a fault or repair must meet to have struck.
 type Subject string
