@@ -100,6 +100,8 @@ import (
 	"redislab/lab"
 )
 
+var _ lab.Option // not every example names the package
+
 func TestExample(t *testing.T) {
 	ctx := t.Context()
 	var err error
@@ -167,6 +169,8 @@ import (
 	"redislab/docker"
 	"redislab/lab"
 )
+
+var _ lab.Option // not every example names the package
 
 %s
 
