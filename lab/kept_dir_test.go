@@ -131,6 +131,10 @@ func TestRemoveNodeJudgesMemoryAndFiles(t *testing.T) {
 		"a skipped snapshot": {"one-to-one", "@node-1 SET k v; wait 1s; stop node-2; kill node-1; cut node-1 node-2; " +
 			"restart node-1; echo 'appendonly yes' >> node-2/redis.conf; restart node-2; kill node-2; restart node-2; " +
 			"wait 3s; remove-node node-2 ! dump.rdb"},
+		"a snapshot beside an older AOF": {"one-to-one", "@node-1 SET old 1; wait 1s; " +
+			"@node-2 CONFIG SET appendonly yes; wait 1s; @node-1 DEL old; wait 1s; @node-2 CONFIG SET appendonly no; " +
+			"@node-1 SET k v; wait 1s; stop node-2; kill node-1; wipe node-1; cut node-1 node-2; restart node-1; " +
+			"echo 'appendonly yes' >> node-2/redis.conf; restart node-2; wait 3s; remove-node node-2 ! dump.rdb"},
 		"an AOF and a snapshot": {"one-to-one appendonly=yes", "@node-1 SET k v; wait 1s; restart node-2; restart node-1; " +
 			"wait-ready; remove-node node-2"},
 		"its own value": {"one-to-one", writable + "@node-2 SET k own; @node-2 CONFIG SET replica-read-only yes; " +

@@ -119,6 +119,9 @@ func runningWith(ctx context.Context, n *Node, info map[string]string) holdings.
 		Layout:        holdings.LayoutOf(settings.Value),
 		HasSaved:      view.Number(info, "rdb_saves", 0) > 0,
 		HasWrittenAOF: hasStartedWithAOF || view.Number(info, "aof_rewrites", 0) > 0,
+
+		// The old snapshot of a cluster's master has the keys that it has handed over.
+		DistrustsSnapshot: hasStartedWithAOF && !n.spec.Cluster,
 	}
 	r.UsesAOF = info["aof_enabled"] == "1"
 	return r

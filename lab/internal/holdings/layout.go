@@ -122,6 +122,8 @@ type Running struct {
 	Layout             // by its present settings
 	HasSaved      bool // it has written a snapshot since its start
 	HasWrittenAOF bool // since its start, even if it no longer does
+	// DistrustsSnapshot is for a replica that has started from an append-only file. Its snapshot may be newer.
+	DistrustsSnapshot bool
 }
 
 // ForeignFiles returns the data files that the node has neither loaded nor written. All others count as its memory.
@@ -129,7 +131,8 @@ func (r Running) ForeignFiles(folder fs.FS) ([]DataFile, error) {
 	all, err := Files(folder)
 	return slices.DeleteFunc(all, func(f DataFile) bool {
 		if f.Name == r.Snapshot {
-			return r.HasSaved || !r.hasSkipped(folder, f)
+			isUnloaded := r.DistrustsSnapshot || r.hasSkipped(folder, f)
+			return r.HasSaved || !isUnloaded
 		}
 		isAOFPart := strings.HasPrefix(f.Name, path.Join(r.AOFDir, r.AOFPrefix))
 		return isAOFPart && (r.UsesAOF || r.HasWrittenAOF)
