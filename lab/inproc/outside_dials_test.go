@@ -258,16 +258,19 @@ func TestClientThatMissesTheLabGetsAWarning(t *testing.T) {
 		cmd.Env = append(os.Environ(), childEnvVar+"=1")
 		out, err := cmd.CombinedOutput()
 		testkit.Must(t, err)
-		testkit.Match(t, "output", strings.ReplaceAll(string(out), "\n", " "), "…dials cache:6379…MasterName…")
+		const want = `…dials cache:6379…answered "redis: nil"…answered "ERR unknown command…`
+		testkit.Match(t, "output", strings.ReplaceAll(string(out), "\n", " "), want)
 		return
 	}
 	inproc.Run(t, lab.Single()).Adopt(redis.NewClient(&redis.Options{Addr: "cache:6379"})) // it sends nothing
 	inproc.Simulate(t, lab.Sentinel(1, 1), func(t *testing.T, l *lab.Lab) {
-		o := defaultFailoverOptions(l)
-		o.MasterName = "shop"
-		c := redis.NewFailoverClient(o)
-		l.Adopt(c)
-		c.Get(t.Context(), "price")
+		wrongName, wrongAddr := defaultFailoverOptions(l), defaultFailoverOptions(l)
+		wrongName.MasterName, wrongAddr.SentinelAddrs = "shop", []string{l.Master(t).Addr()}
+		for _, o := range []*redis.FailoverOptions{wrongName, wrongAddr} {
+			c := redis.NewFailoverClient(o)
+			l.Adopt(c)
+			c.Get(t.Context(), "price")
+		}
 	})
 }
 

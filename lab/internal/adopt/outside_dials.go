@@ -28,8 +28,8 @@ type dialRecord struct {
 	mistake      atomic.Pointer[string] // the first one that fails the test
 	hasFailed    atomic.Bool            // a dial has
 	hasGivenUp   atomic.Bool            // asking the sentinels has failed, and not for lack of time
-	hasNoMaster  atomic.Bool            // the sentinels didn't know its master's name
-	hasMaster    atomic.Bool            // they did
+	refusal      atomic.Pointer[string] // a sentinel's answer that names no master
+	hasMaster    atomic.Bool            // a sentinel has named one
 	lacksTLS     atomic.Bool            // the lab has done a handshake that its options don't ask for
 }
 
@@ -122,20 +122,16 @@ func (cs *Clients) NoteMistake(ctx context.Context, err error) {
 // noteAnswer records the result of asking the sentinels.
 func (f *masterFinder) noteAnswer(ctx context.Context, err error) {
 	isClosing := errors.Is(err, redis.ErrClosed) || errors.Is(err, lifetime.ErrClosed)
+	reply, isReply := errors.AsType[redis.Error](err)
 	switch {
 	case err == nil:
 		f.dials.hasDialedLab.Store(true) // its dialer may be the backend's; dialHook sees a real socket
 		f.dials.hasMaster.Store(true)
-	case isUnknownMaster(err):
-		f.dials.hasNoMaster.Store(true)
+	case isReply:
+		f.dials.refusal.Store(new(reply.Error()))
 	case ctx.Err() == nil && !isClosing && !errors.Is(err, ErrKilled):
 		f.dials.hasGivenUp.Store(true)
 	}
-}
-
-// isUnknownMaster reports whether a sentinel has answered that it watches no master of the name that it was asked for.
-func isUnknownMaster(err error) bool {
-	return errors.Is(err, redis.Nil) || strings.Contains(err.Error(), "No such master")
 }
 
 // lacksDialer reports whether a failover client has asked the sentinels past the lab. go-redis keeps such a client's
@@ -216,8 +212,9 @@ func (f *masterFinder) addFindings(found *Findings) {
 			found.Warnings = append(found.Warnings, text) // the test may want an address where nobody listens
 		}
 	}
-	if f.dials.hasNoMaster.Load() && !f.dials.hasMaster.Load() {
-		found.Warnings = append(found.Warnings, at+unknownMasterText)
+	refusal := f.dials.refusal.Load()
+	if f.failover != nil && refusal != nil && !f.dials.hasMaster.Load() {
+		found.Warnings = append(found.Warnings, at+fmt.Sprintf(noMasterFormat, *refusal))
 	}
 	if f.dials.lacksTLS.Load() {
 		found.Warnings = append(found.Warnings, at+missingTLSText)
@@ -261,8 +258,8 @@ func WarningInRealTime(client redis.UniversalClient, isOurs func(addr string) bo
 const (
 	unknownAddrFormat = "the adopted client dials %s, which is none of the lab's addresses. " +
 		"Give it a node's Addr, or l.UnusedAddr for an address where nobody listens"
-	unknownMasterText = "the failover client has never found a master, because the sentinels don't know its " +
-		"MasterName. Unless the topology names another, that is lab.MyMaster"
+	noMasterFormat = "the failover client has never found a master, because its sentinels answered %.80q. " +
+		"Check its MasterName (usually lab.MyMaster), SentinelAddrs and SentinelPassword"
 	missingTLSText = "the failover client has no TLSConfig, so the lab's dialer has done TLS for it. " +
 		"Give it TLSConfig: l.TLSConfig(), as it needs one in production"
 	clusterDialerText = "this cluster client has a Dialer, with which go-redis stays with a dead master for about a " +
