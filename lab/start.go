@@ -148,7 +148,14 @@ func (l *Lab) start(ctx context.Context, t Topology) error {
 	if err != nil {
 		return err
 	}
-	t = Topology(t.plan().WithAvailablePorts(isFree))
+	if err := l.prepareNodes(ctx, Topology(t.plan().WithAvailablePorts(isFree))); err != nil {
+		return err
+	}
+	return l.launchFirst(ctx, order)
+}
+
+// prepareNodes gives the nodes their addresses and files, and sets the data of a kept folder aside.
+func (l *Lab) prepareNodes(ctx context.Context, t Topology) error {
 	for _, s := range t.Nodes { // all have an address before any is started
 		if _, err := l.registerNode(ctx, s); err != nil {
 			return err
@@ -166,8 +173,14 @@ func (l *Lab) start(ctx context.Context, t Topology) error {
 		}
 	}
 	l.seedSentinelKnownNodes()
+	return nil
+}
+
+// launchFirst starts the nodes for the first time, and then the parts of the lab that watch them.
+func (l *Lab) launchFirst(ctx context.Context, order []NodeSpec) error {
 	stop := context.AfterFunc(ctx, l.pauseForClose) // otherwise the launch that is under way may take seconds
-	if err = l.launchAll(ctx, order); !stop() {
+	err := l.launchAll(ctx, order)
+	if !stop() {
 		err = cmp.Or(err, ctx.Err())
 	}
 	if err == nil && !l.starting.untilReady {
