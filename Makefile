@@ -7,7 +7,7 @@ LIVES ?= 1h
 SEED ?= 1
 # ST1005 is about how Go words errors: ours are often Redis's own words.
 STATICCHECK = honnef.co/go/tools/cmd/staticcheck@v0.8.2 -checks inherit,-ST1005
-GOLANGCI = github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
+GOLANGCI = github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.16.0
 # golangci-lint reports only lines that have changed since the commit that added its settings.
 LINTED_SINCE = $(shell git log -1 --format=%H --diff-filter=A -- .golangci.yml 2>/dev/null)
 

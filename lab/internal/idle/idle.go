@@ -127,11 +127,11 @@ func isReplyDue(conn *tap.Conn) bool {
 	return ok && traffic.KindOf(command.Args) != traffic.Blocking && !strings.HasPrefix(command.Name, "WAIT")
 }
 
-// othersRun reports whether a goroutine besides the caller runs, or is ready to. Go tells that since 1.26.
+// othersRun reports whether a goroutine besides the caller runs, or is ready to.
 func othersRun() bool {
 	samples := []metrics.Sample{
 		{Name: "/sched/goroutines/running:goroutines"}, {Name: "/sched/goroutines/runnable:goroutines"},
 	}
 	metrics.Read(samples)
-	return samples[0].Value.Kind() == metrics.KindUint64 && samples[0].Value.Uint64()+samples[1].Value.Uint64() > 1
+	return samples[0].Value.Uint64()+samples[1].Value.Uint64() > 1
 }

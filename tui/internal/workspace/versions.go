@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// requiredVersions returns the version of each module that the learner's go.mod requires.
+// requiredVersions returns the version of each module that the learner's go.mod requires. Go itself is "go".
 func (w *Workspace) requiredVersions(ctx context.Context) (map[string]string, error) {
 	cmd := goCommand(ctx, w.Dir, "mod", "edit", "-json")
 	var problem strings.Builder
@@ -20,12 +20,13 @@ func (w *Workspace) requiredVersions(ctx context.Context) (map[string]string, er
 		return nil, fmt.Errorf("%w: %s", err, strings.TrimSpace(problem.String()))
 	}
 	var mod struct {
+		Go      string
 		Require []struct{ Path, Version string }
 	}
 	if err := json.Unmarshal(out, &mod); err != nil {
 		return nil, err
 	}
-	versions := map[string]string{}
+	versions := map[string]string{"go": mod.Go}
 	for _, module := range mod.Require {
 		versions[module.Path] = module.Version
 	}

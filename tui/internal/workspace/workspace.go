@@ -9,6 +9,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"go/version"
 	"io/fs"
 	"maps"
 	"os"
@@ -31,6 +32,7 @@ type Workspace struct{ Dir string }
 const (
 	progressFile = ".passed" // the IDs of the exercises whose last run passed, one on each line
 	moduleLine   = "module shop"
+	goVersion    = "1.27.0" // no module may ask for less than the lab does
 )
 
 // DefaultDir returns the folder of the module, unless the learner names one.
@@ -66,8 +68,8 @@ func Open(ctx context.Context, dir, source string) (*Workspace, error) {
 // Go can reuse what it has compiled for the lab.
 func labRequirements(ctx context.Context, source string) ([]string, error) {
 	if _, err := exec.LookPath("go"); err != nil {
-		return nil, say.Errorf("the exercises need Go 1.26 or later: install it from https://go.dev/dl, and put go on PATH",
-			"练习需要 Go 1.26 或更高版本：请从 https://go.dev/dl 安装，并把 go 加入 PATH")
+		return nil, say.Errorf("the exercises need Go 1.27 or later: install it from https://go.dev/dl, and put go on PATH",
+			"练习需要 Go 1.27 或更高版本：请从 https://go.dev/dl 安装，并把 go 加入 PATH")
 	}
 	if _, err := os.Stat(filepath.Join(source, "exercises", "practice", "shop")); source == "" || err != nil {
 		return nil, say.Errorf("the exercises need Redis Lab's source code: clone its repository or unpack its source "+
@@ -107,7 +109,7 @@ func (w *Workspace) addMissingFiles(edition practice.Edition) error {
 	if edition != practice.First {
 		files[editionFile] = fmt.Sprintln(edition)
 	}
-	files["go.mod"] = moduleLine + "\n\ngo 1.26.0\n"
+	files["go.mod"] = moduleLine + "\n\ngo " + goVersion + "\n"
 	for _, name := range slices.Sorted(maps.Keys(files)) { // the edition and an exercise come first, and mark the folder
 		path := filepath.Join(w.Dir, name)
 		if _, err := os.Lstat(path); !errors.Is(err, fs.ErrNotExist) {
@@ -130,9 +132,12 @@ func (w *Workspace) linkToLab(ctx context.Context, source string, requirements [
 		return err
 	}
 	args := []string{"mod", "edit", "-require=redislab@v0.0.0", "-replace=redislab=" + source}
+	if version.Compare("go"+required["go"], "go"+goVersion) < 0 {
+		args = append(args, "-go="+goVersion)
+	}
 	for _, module := range requirements {
-		path, version, _ := strings.Cut(module, "@")
-		if required[path] == "" || compareVersions(required[path], version) < 0 {
+		path, wanted, _ := strings.Cut(module, "@")
+		if required[path] == "" || compareVersions(required[path], wanted) < 0 {
 			args = append(args, "-require="+module)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -81,11 +82,16 @@ func TestOpenSaysWhatIsMissing(t *testing.T) {
 func TestOpenOnlyRaisesDependencies(t *testing.T) {
 	dir := open(t, t.TempDir()).Dir
 	goMod := filepath.Join(dir, "go.mod")
-	write(t, goMod, "module shop\nrequire github.com/redis/go-redis/v9 v9.100.0\nrequire golang.org/x/sys v0.9.0\n")
+	write(t, goMod, "module shop\ngo 1.26.0\n"+
+		"require github.com/redis/go-redis/v9 v9.100.0\nrequire golang.org/x/sys v0.9.0\n")
 	open(t, dir)
 	got := read(t, goMod)
 	if !strings.Contains(got, "v9.100.0") || strings.Contains(got, "sys v0.9.0") {
 		t.Errorf("go.mod has:\n%s\nwant the learner's go-redis, and the lab's x/sys", got)
+	}
+	labsGo := regexp.MustCompile(`(?m)^go .*`).FindString(read(t, "../../../go.mod"))
+	if !strings.Contains(got, labsGo) {
+		t.Errorf("go.mod has:\n%s\nwant the lab's %s", got, labsGo)
 	}
 }
 
