@@ -25,7 +25,7 @@ func closeWithLab[C io.Closer](l *Lab, c C) C {
 // Close ends every node and leaves nothing behind: no process, port, goroutine or file, except in a folder that was given by the Dir
 // option. There, it returns an error for each node that can't save its data. It may be called more than once.
 // In a [Strict] lab without a test, it also returns the failures since the last reset.
-// A test that ignores or defers the call fails for that error.
+// A test fails if it discards such an error, as defer does.
 func (l *Lab) Close() error {
 	err := l.close()
 	test := l.currentTest()
