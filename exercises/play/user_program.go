@@ -44,6 +44,7 @@ type ProgramResult struct {
 	Loss        string        // describes the lost writes; "" for none
 	Idle        bool          // it hasn't used Redis since the first fault
 	LastLines   []string      // of its output
+	Mistakes    []string      // in its own faults: see [control.Checks]
 }
 
 // WithProgram returns the script with a program, or an error if the scenario can't be played beside one.
@@ -183,6 +184,7 @@ func (p *player) checkWrites(ctx context.Context, server *control.Server, res *P
 	if ctx.Err() != nil {
 		return
 	}
+	res.Mistakes = checks.Mistakes
 	w := lab.WriteCount{Acknowledged: checks.Acked, Lost: len(checks.Lost), Err: err}
 	if p.result.Writes = &w; err == nil && w.Lost > 0 {
 		res.Loss = checks.Failures[len(checks.Failures)-1]

@@ -102,6 +102,18 @@ func TestUpExitsAsItsVerdictSays(t *testing.T) {
 	}
 }
 
+func TestRunIsNotJudgedAfterACommandsMisspelledFault(t *testing.T) {
+	cmd := shellInLab(t, "run a.txt", "redislab ctl isolate client-shop || true")
+	cmd.Dir = t.TempDir()
+	if err := os.WriteFile(filepath.Join(cmd.Dir, "a.txt"), []byte("topology single\n"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	status, out, _ := runProgram(t, cmd)
+	if status != exitFailed || !strings.Contains(out, `! "isolate client-shop" was refused`) {
+		t.Errorf("status %d:\n%s\nwant %d, and the refused line", status, out, exitFailed)
+	}
+}
+
 func TestUpSaysWhatBefallsKeptData(t *testing.T) {
 	dir := t.TempDir()
 	for _, c := range []struct {

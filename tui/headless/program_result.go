@@ -46,6 +46,9 @@ func (l *LessonResult) addProgram(s play.Script, res play.Result, lang kit.Lang)
 		l.doubt(say.Sprintf(lang, "%s didn't use Redis after the first fault; keep it working, or let the fault strike earlier",
 			"第一个故障之后 %s 没有再使用 Redis；请让它持续工作，或把故障提前", name))
 	}
+	for _, mistake := range p.Mistakes {
+		l.doubt(mistake)
+	}
 	l.addCheck(CheckResult{
 		Name: say.Sprintf(lang, "the command succeeds", "命令执行成功"), Verdict: verdict.Of(p.Status == 0), Millis: p.EndedAt.Milliseconds(),
 		Seen: say.Sprintf(lang, "%s: exit status %d", "%s：退出状态 %d", name, p.Status),

@@ -108,7 +108,7 @@ func (l *LessonResult) judgeReplay(res play.Result, o Options) {
 	}
 	isRefusedFault := func(r lab.Refusal) bool { return r.IsFault() && !r.Struck }
 	mistake := slices.IndexFunc(res.Faults, lab.FaultEntry.IsMistake)
-	if mistake >= 0 && !slices.Contains(l.Doubts, res.Faults[mistake].Problem.In(o.Lang)) {
+	if mistake >= 0 {
 		l.doubt(res.Faults[mistake].Problem.In(o.Lang))
 	}
 	if mistake >= 0 || slices.ContainsFunc(res.Refused, isRefusedFault) || o.Strict {
@@ -144,7 +144,10 @@ func (l *LessonResult) doubtFaults(res play.Result, isFromSearch bool, lang kit.
 
 // doubt records a reason why the scenario can't pass.
 func (l *LessonResult) doubt(reason string) {
-	l.Verdict, l.Doubts = verdict.All(l.Verdict, verdict.NotJudged), append(l.Doubts, reason)
+	l.Verdict = verdict.All(l.Verdict, verdict.NotJudged)
+	if !slices.Contains(l.Doubts, reason) {
+		l.Doubts = append(l.Doubts, reason)
+	}
 }
 
 // addCheck adds a check to the only step of a scenario.

@@ -184,6 +184,11 @@ func TestSeriesNamesTheFailingSeeds(t *testing.T) {
 	}
 }
 
+func TestSeriesOfReplaysSaysSo(t *testing.T) {
+	_, out := runScenario(t, "topology single\n1s kill node-1", func(o *headless.Options) { o.Runs = 2 })
+	wantInOutput(t, out, "replayed 2 times")
+}
+
 func TestFiguresFollowSlots(t *testing.T) {
 	_, out := runScenario(t, "topology cluster:3,0\nnode new slots=none\n1s reshard 50 node-1 new\n2s kill new")
 	wantInOutput(t, out, "Slots 0-49: no writes for", "Slots 50-5460: ok")

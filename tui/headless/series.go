@@ -21,6 +21,7 @@ type Series struct {
 	Lost         *Range   `json:"lost,omitempty"` // of the runs whose writes could be read back
 
 	failures int // runs with the status "failed"
+	replays  int // that were played in full
 }
 
 // Range is the least and the greatest value of a figure.
@@ -54,6 +55,9 @@ func (sum *Summary) addToSeries(l LessonResult) {
 	default:
 		s.NotJudged++
 	}
+	if l.wasReplayed() {
+		s.replays++
+	}
 	if l.Stopped && !l.timedOut {
 		return
 	}
@@ -83,6 +87,9 @@ func (sum *Summary) isWorthShowing(l LessonResult, runs int) bool {
 func (s Series) text(lang say.Lang) string {
 	lines := []string{say.Sprintf(lang, "%s: %d of %d runs passed, %d failed, %d not judged", "%s：%d/%d 次运行通过，%d 次未通过，%d 次无法判定",
 		s.File, s.Passed, s.Runs, s.Failed, s.NotJudged)}
+	if s.replays == s.Runs {
+		lines[0] = say.Sprintf(lang, "%s: replayed %d times", "%s：重放了 %d 次", s.File, s.Runs)
+	}
 	if r := s.OutageMillis; r != nil {
 		lines = append(lines, say.Sprintf(lang, "longest write outage: %.1f to %.1f s", "最长写入中断：%.1f 到 %.1f 秒", float64(r.Min)/1000, float64(r.Max)/1000))
 	}
