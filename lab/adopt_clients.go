@@ -87,7 +87,7 @@ func (o *Observer) newFailoverClient(fo *redis.FailoverOptions) *redis.Client {
 // # go-redis 9.7
 //
 // With go-redis 9.7, clients in simulated time must not open connections at the same moment, even after Adopt. Adopt
-// also can't connect a client from WithTimeout there, so adopt the original.
+// also can't connect a client from WithTimeout there, so adopt the original. A wrong MasterName gets no warning.
 func (l *Lab) Adopt(client redis.UniversalClient) {
 	network, call := l.adoptionNetwork(), caller.Find()
 	network.Caller = call.Position()

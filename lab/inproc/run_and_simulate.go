@@ -48,8 +48,6 @@ func Run(t testing.TB, topology lab.Topology, opts ...lab.Option) *lab.Lab {
 //   - Every goroutine that the test starts must end with the test: loop while t.Context().Err() == nil. Otherwise the
 //     test fails, and names the goroutine or the client that is still open.
 //   - t.Run inside body fails the test: put it around Simulate. So does t.Parallel, wherever it is.
-//   - Under -race, Go 1.26 can crash with "ThreadSanitizer: CHECK failed" when two threads fire simulated timers at
-//     once. This is rare, and isn't a race in your code. Add -cpu 1 to avoid it.
 //
 // # Lua scripts
 //
