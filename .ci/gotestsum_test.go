@@ -59,7 +59,8 @@ func TestOnlyAFailureAgainstAPeerIsForgiven(t *testing.T) {
 				cmd.Args, cmd.Env = append(cmd.Args, "-race"), append(cmd.Env, "CGO_ENABLED=1")
 			}
 			for name, text := range map[string]string{
-				"go.mod":        fmt.Sprintf("module trial\ngo 1.27.0\nrequire redislab v0.0.0\nreplace redislab => %q\n", filepath.Join(script, "../..")),
+				"go.mod": fmt.Sprintf("module trial\ngo 1.27.0\nrequire redislab v0.0.0\nreplace redislab => %q\n",
+					filepath.Join(script, "../..")),
 				"trial_test.go": fmt.Sprintf(trial, c.body),
 			} {
 				if err := os.WriteFile(filepath.Join(cmd.Dir, name), []byte(text), 0o644); err != nil {

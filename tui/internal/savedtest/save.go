@@ -142,7 +142,8 @@ func goMod(modules []string) string {
 	if indirect != "" {
 		indirect = "require (\n" + indirect + ")\n\n"
 	}
-	return "module saved\n\ngo 1.27.0\n\nrequire (\n" + direct + "\tredislab v0.0.0\n)\n\n" + indirect + "replace redislab => ./" + labFolder + "\n"
+	return "module saved\n\ngo 1.27.0\n\nrequire (\n" + direct + "\tredislab v0.0.0\n)\n\n" +
+		indirect + "replace redislab => ./" + labFolder + "\n"
 }
 
 // FindClone returns the folder with the lab's source, or "". It looks where the program was built and where it is. It doesn't look in
