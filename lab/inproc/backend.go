@@ -15,6 +15,7 @@ import (
 	"redislab/lab/clock"
 	"redislab/lab/explore"
 	"redislab/lab/internal/decoy"
+	"redislab/lab/internal/simtime"
 	"redislab/lab/netfault"
 	"redislab/node"
 	"redislab/node/persist"
@@ -36,6 +37,7 @@ type Backend struct {
 	exploreRun      *explore.Run // what plays a schedule here; nil outside of Explore and Replay
 	heldPorts       *heldPorts   // nil outside of a simulated test
 	keyTimeOffset   atomic.Int64 // how much older the keys are than the clock says
+	holding         simtime.Mutex
 
 	mu       sync.Mutex
 	launches *launchHistory // nil until the first launch

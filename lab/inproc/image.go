@@ -15,6 +15,8 @@ import (
 
 // Hold implements [backend.Imager].
 func (b *Backend) Hold(ctx context.Context, instances []lab.Instance, visit func(backend.TakeImage) error) error {
+	b.holding.Lock() // two callers that each held some of the nodes would wait for each other
+	defer b.holding.Unlock()
 	var visitErr error
 	err := node.Hold(ctx, lists.Map(instances, nodeOf), func(held []node.Held) {
 		visitErr = visit(func(inst lab.Instance, limit int64) (*backend.Image, error) {
