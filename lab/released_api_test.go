@@ -365,6 +365,7 @@ var foreignTypes = map[string]reflect.Type{
 	"redis.Cmder":        reflect.TypeFor[redis.Cmder](),
 	"sync.Map":           reflect.TypeFor[sync.Map](),
 	"sync.Mutex":         reflect.TypeFor[sync.Mutex](),
+	"sync.Once":          reflect.TypeFor[sync.Once](),
 	"sync.WaitGroup":     reflect.TypeFor[sync.WaitGroup](),
 	"syscall.Signal":     reflect.TypeFor[syscall.Signal](),
 	"testing.TB":         reflect.TypeFor[testing.TB](),
