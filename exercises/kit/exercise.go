@@ -131,6 +131,10 @@ type Step struct {
 	// passes. It counts for no total.
 	IsTask bool
 
+	// Builds marks a task whose work lies in the nodes' files and keys, so that it goes on from a kept lab. Any other task
+	// begins again.
+	Builds bool
+
 	// OtherRoutes solve a task too, but not as its Commands do. Tests take each of them.
 	OtherRoutes []Route
 
