@@ -20,7 +20,7 @@ func cloneStep(s kit.Step) kit.Step {
 		q.Choices = slices.Clone(q.Choices)
 		s.Question = &q
 	}
-	s.Commands, s.Look = slices.Clone(s.Commands), slices.Clone(s.Look)
+	s.Commands, s.Look, s.Allowed = slices.Clone(s.Commands), slices.Clone(s.Look), slices.Clone(s.Allowed)
 	s.Roles, s.Needs = slices.Clone(s.Roles), slices.Clone(s.Needs)
 	s.Hints, s.Messages = slices.Clone(s.Hints), slices.Clone(s.Messages)
 	s.Pitfalls = cloneEach(s.Pitfalls, func(p kit.Pitfall) kit.Pitfall {

@@ -38,9 +38,10 @@ func tourKeySlotStep() kit.Step {
 	other := clusterkit.OtherMasterRole("not-foo-master", node1, owner)
 	right, wrong := owner.String(), other.String()
 	return kit.Step{
-		Name:  "slot",
-		Roles: []kit.Role{owner, other},
-		Needs: clusterkit.Needs(clusterkit.Healthy),
+		Name:    "slot",
+		Roles:   []kit.Role{owner, other},
+		Needs:   clusterkit.Needs(clusterkit.Healthy),
+		Allowed: kit.Allow("redirects"),
 		Answer: expect.Shown(
 			expect.If(expect.Moved(wrong, right, "SET", "foo", "bar"), "redirects"),
 			expect.If(expect.Reply(wrong, "1", "CLUSTER", "COUNTKEYSINSLOT", fmt.Sprint(lab.SlotOf("foo"))), "stores"),
@@ -57,9 +58,10 @@ func tourHashTagsStep() kit.Step {
 	owner := clusterkit.OwnerRole("user-master", node2, lab.SlotOf("user:48"))
 	node := owner.String()
 	return kit.Step{
-		Name:  "tags",
-		Roles: []kit.Role{owner},
-		Needs: clusterkit.Needs(clusterkit.Healthy, needOwnerOf(owner, "user:48:name"), needOwnerOf(owner, "user:48:city")),
+		Name:    "tags",
+		Roles:   []kit.Role{owner},
+		Needs:   clusterkit.Needs(clusterkit.Healthy, needOwnerOf(owner, "user:48:name"), needOwnerOf(owner, "user:48:city")),
+		Allowed: kit.Allow("refuses"),
 		Answer: expect.Shown(
 			expect.If(expect.Fails(node, "CROSSSLOT", "MSET", "user:48:name", "Ann", "user:48:city", "Oslo"), "refuses"),
 			expect.If(expect.Get(node, "user:48:city", "Oslo"), "both"),
@@ -89,6 +91,7 @@ func tourKillMasterStep() kit.Step {
 		Name:     "kill",
 		Roles:    []kit.Role{victim, successor, observer, tourVoters()},
 		Needs:    clusterkit.Needs(clusterkit.HealthyExcept(victim), needWatchedElection),
+		Allowed:  kit.Allow("masters"),
 		Answer:   answerWhoVoted,
 		Do:       startTourWriter,
 		Commands: []kit.Cmd{kit.AtLab("kill " + victim.String())},
@@ -113,6 +116,7 @@ func tourRejoinStep() kit.Step {
 		Name:     "back",
 		Roles:    []kit.Role{victim, successor},
 		Needs:    clusterkit.Needs(clusterkit.HealthyExcept(victim), clusterkit.Replaced(victim), needVictimInItsShard),
+		Allowed:  kit.Allow("replica"),
 		Answer:   expect.AnswerWhen("master", "replica", clusterkit.IsMaster(old)),
 		Commands: []kit.Cmd{program.Server(old)},
 		Look:     []kit.Cmd{kit.At(old, "ROLE")},
@@ -138,9 +142,10 @@ func tourAskRedirectStep() kit.Step {
 	)
 	read := clusterkit.Read("cart-read", to, migratedCartKey)
 	return kit.Step{
-		Name:  "ask",
-		Roles: []kit.Role{tourSource(), tourTarget(), read.Role},
-		Needs: clusterkit.Needs(clusterkit.Healthy, needHalfMovedSlot, needMigratedKey),
+		Name:    "ask",
+		Roles:   []kit.Role{tourSource(), tourTarget(), read.Role},
+		Needs:   clusterkit.Needs(clusterkit.Healthy, needHalfMovedSlot, needMigratedKey),
+		Allowed: kit.Allow("ask"),
 		Answer: expect.Shown(
 			expect.If(expect.Fails(from, "ASK", "GET", migratedCartKey), "ask"),
 			expect.If(expect.Fails(from, "MOVED", "GET", migratedCartKey), "moved"),
@@ -170,6 +175,7 @@ func tourReshardStep() kit.Step {
 		Name:     "reshard",
 		Roles:    []kit.Role{source, target},
 		Needs:    clusterkit.Needs(clusterkit.Healthy, needMovableSlots, needAllWrites),
+		Allowed:  kit.Allow("kept"),
 		Answer:   answerWhatBecameOfTheWrites,
 		Do:       expect.Sequence(clusterkit.IgnoreOutages, ignoreEarlierLostWrites),
 		Commands: []kit.Cmd{kit.AtLab(fmt.Sprintf("reshard %d %s %s over 14s", tourMovedSlotCount, from, to))},

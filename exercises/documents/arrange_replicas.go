@@ -57,9 +57,10 @@ func detachAndSwitchSteps() []kit.Step {
 		RepairedBy(cli(node1, "set hello tree"), attach(node3, node1)).Lasting(expect.SyncWithin)
 	return []kit.Step{
 		{
-			Name:   "detach",
-			Needs:  append(psyncNeeds(node2), expect.Running(node3), expect.Needed(hasHello, noHello)),
-			Answer: expect.Answer("gone", expect.If(hasHello, "kept")),
+			Name:    "detach",
+			Needs:   append(psyncNeeds(node2), expect.Running(node3), expect.Needed(hasHello, noHello)),
+			Allowed: kit.Allow("kept"),
+			Answer:  expect.Answer("gone", expect.If(hasHello, "kept")),
 			Commands: []kit.Cmd{
 				cli(node3, "set stray 1"), cli(node3, "slaveof no one"), cli(node3, "get hello"), cli(node3, "set stray 1"),
 			},
@@ -68,6 +69,7 @@ func detachAndSwitchSteps() []kit.Step {
 		{
 			Name:     "switch",
 			Needs:    append(psyncNeeds(node2), expect.Running(node3), masterLacksStray()),
+			Allowed:  kit.Allow("gone"),
 			Answer:   expect.Answer("kept", expect.If(expect.NoKey(node3, "stray"), "gone")),
 			Commands: []kit.Cmd{cli(node3, slaveOf(node1)), waitForSync(), cli(node3, "get stray")},
 			Look:     []kit.Cmd{cli(node3, "set stray 2")},

@@ -96,6 +96,7 @@ func sampleSlotSteps() []kit.Step {
 		{
 			Name:     "ask",
 			Needs:    needs(needSampleSlotOn(node2), needSampleKeyMoved),
+			Allowed:  kit.Allow("yes"),
 			Answer:   expect.Answer("no", expect.If(expectImportedValue("new"), "yes")),
 			Commands: []kit.Cmd{kit.At(node2, write), kit.At(node3, "asking"), kit.At(node3, write)},
 			Checks: []kit.Check{

@@ -38,11 +38,12 @@ func buildClusterSteps() []kit.Step {
 		startSixNodesStep(),
 		createStep(),
 		{
-			Name:   "again",
-			Needs:  healthyCluster(needMembers(sixNodes()...)),
-			Answer: expect.AnswerWhen("refuses", "creates", isCreateRefused),
-			Look:   []kit.Cmd{createCommand()},
-			Checks: []kit.Check{expect.ClusterInfo(node1, "cluster_state", "ok")},
+			Name:    "again",
+			Needs:   healthyCluster(needMembers(sixNodes()...)),
+			Allowed: kit.Allow("refuses"),
+			Answer:  expect.AnswerWhen("refuses", "creates", isCreateRefused),
+			Look:    []kit.Cmd{createCommand()},
+			Checks:  []kit.Check{expect.ClusterInfo(node1, "cluster_state", "ok")},
 		},
 		{
 			Name:     "tags",

@@ -33,11 +33,12 @@ func keyPlacementSteps() []kit.Step {
 			Checks:   []kit.Check{expect.LinkUp(returning.String()).In(expect.GossipWithin)},
 		},
 		{
-			Name:   "modulo",
-			Needs:  healthyCluster(needMembers(sixNodes()...)),
-			Answer: expect.Answer("quarter", expect.If(mostMove, "most")),
-			Look:   []kit.Cmd{cli(node2, `eval "`+countMoves+`" 0`)},
-			Checks: []kit.Check{mostMove},
+			Name:    "modulo",
+			Needs:   healthyCluster(needMembers(sixNodes()...)),
+			Allowed: kit.Allow("most"),
+			Answer:  expect.Answer("quarter", expect.If(mostMove, "most")),
+			Look:    []kit.Cmd{cli(node2, `eval "`+countMoves+`" 0`)},
+			Checks:  []kit.Check{mostMove},
 		},
 		sortedSetRingStep(),
 		{
@@ -90,6 +91,7 @@ func severalMastersSteps() []kit.Step {
 			Name:     "replica-read",
 			Roles:    []kit.Role{master, replica, moved.Role, served.Role},
 			Needs:    healthyCluster(clusterkit.HasKey(myKey1, "v1"), needReplicaForSlotOf(myKey1)),
+			Allowed:  kit.Allow("moved"),
 			Answer:   expect.Answer("value", expect.If(expect.Moved(id, master.String(), "GET", myKey1), "moved")),
 			Commands: []kit.Cmd{read, kit.At(id, "readonly"), read, kit.At(id, "readwrite")},
 			Checks:   []kit.Check{moved.Check, served.Check},
@@ -109,11 +111,12 @@ func pingPongSteps() []kit.Step {
 			Checks:   []kit.Check{expectPong(node2)},
 		},
 		{
-			Name:   "ping-rate",
-			Needs:  needs,
-			Answer: expect.AnswerWhen("ten", "one", pingsOnEveryTick),
-			Look:   []kit.Cmd{countPings, kit.AtLab("wait 5s"), countPings},
-			Checks: []kit.Check{expect.BusMessagesRise(node2, "ping_sent")},
+			Name:    "ping-rate",
+			Needs:   needs,
+			Allowed: kit.Allow("one"),
+			Answer:  expect.AnswerWhen("ten", "one", pingsOnEveryTick),
+			Look:    []kit.Cmd{countPings, kit.AtLab("wait 5s"), countPings},
+			Checks:  []kit.Check{expect.BusMessagesRise(node2, "ping_sent")},
 		},
 	}
 }

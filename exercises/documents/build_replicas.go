@@ -38,9 +38,10 @@ func replicationSteps() []kit.Step {
 		RepairedBy(cli(node2, "config set replica-read-only yes"))
 	return []kit.Step{
 		{
-			Name:   "start",
-			Needs:  masterAndReplicas(),
-			Answer: expect.Answer("refuses", expect.If(expect.Follows(node2, node1), "works")),
+			Name:    "start",
+			Needs:   masterAndReplicas(),
+			Allowed: kit.Allow("works"),
+			Answer:  expect.Answer("refuses", expect.If(expect.Follows(node2, node1), "works")),
 			Commands: []kit.Cmd{
 				program.Append("node-2/redis.conf", slaveOf),
 				program.Append("node-3/redis.conf", slaveOf),
@@ -59,6 +60,7 @@ func replicationSteps() []kit.Step {
 			Name: "read-only",
 			Needs: masterAndReplicas(allRun, expect.Needed(expect.Config(node2, "replica-read-only", "yes"), isWritable),
 				needTrueCopies),
+			Allowed:  kit.Allow("refuses"),
 			Answer:   expect.Shown(expect.If(refused, "refuses")),
 			Commands: []kit.Cmd{cli(node2, "set name queen")},
 			Checks:   []kit.Check{refused, expectCopy(node2, node1)},
@@ -99,6 +101,7 @@ func replicaFailureSteps() []kit.Step {
 			Name:     "replica-back",
 			Roles:    []kit.Role{dead},
 			Needs:    masterAndReplicas(needOthersRunning(dead.String()), needData(node1), needTrueCopies),
+			Allowed:  kit.Allow("copied"),
 			Answer:   expect.Answer("missing", expect.If(expectCopy(dead.String(), node1), "copied")),
 			Commands: []kit.Cmd{program.Server(dead.String()), waitForSync(), cli(dead.String(), "get city")},
 			Messages: []kit.Messages{kit.See(message.PSync).Of(dead.String())},
@@ -174,6 +177,7 @@ func masterFailureSteps() []kit.Step {
 		{
 			Name:     "master-stops",
 			Needs:    masterAndReplicas(needOthersRunning(node1), needData(node1), needDataToRead),
+			Allowed:  kit.Allow("nobody"),
 			Answer:   expect.Answer("nobody", expect.If(expect.OneIsMaster(node2, node3), "replica")),
 			Commands: []kit.Cmd{kit.AtLab("stop " + node1), cli(node2, "get name"), cli(node2, "set name queen")},
 			Checks:   []kit.Check{expect.Down(node1), expect.LinkDown(node2), expect.LinkDown(node3), expectAnyKey(node2)},

@@ -62,9 +62,10 @@ func meetAndAssignSteps() []kit.Step {
 	meet := func(node string) kit.Cmd { return kit.At(node, "cluster meet {host:node-1} {port:node-1}") }
 	return []kit.Step{
 		{
-			Name:   "meet",
-			Needs:  running,
-			Answer: expect.Answer("down", expect.If(isOnline(node1), "online")),
+			Name:    "meet",
+			Needs:   running,
+			Allowed: kit.Allow("down"),
+			Answer:  expect.Answer("down", expect.If(isOnline(node1), "online")),
 			Commands: []kit.Cmd{
 				meet(node5), meet(node4), meet(node3), meet(node2), // node-2 is last, so its handshake stays on the screen
 				kit.AtLab("wait 3s"),
@@ -129,6 +130,7 @@ func borderSlotSteps() []kit.Step {
 			Name:     "asking",
 			Roles:    []kit.Role{read.Role, moved.Role},
 			Needs:    plannedCluster(needBorderSlotAtSource, needBorderKey, needBorderSlotHalfMoved),
+			Allowed:  kit.Allow("first"),
 			Answer:   expect.AnswerWhen("first", "both", askingAppliesOnce),
 			Commands: []kit.Cmd{kit.At(node2, "asking"), kit.At(node2, get), kit.At(node2, get)},
 			Checks:   []kit.Check{read.Check, moved.Check},
@@ -151,9 +153,10 @@ func failAndVoteSteps() []kit.Step {
 	replicate := func(node string) kit.Cmd { return kit.At(node, "cluster replicate {id:node-3}") }
 	return []kit.Step{
 		{
-			Name:   "replicate",
-			Needs:  plannedCluster(clusterkit.NoOpenSlots),
-			Answer: expect.Answer("never", expect.If(expectReadAfterReadOnly(node4, "foo"), "readonly")),
+			Name:    "replicate",
+			Needs:   plannedCluster(clusterkit.NoOpenSlots),
+			Allowed: kit.Allow("readonly"),
+			Answer:  expect.Answer("never", expect.If(expectReadAfterReadOnly(node4, "foo"), "readonly")),
 			Commands: []kit.Cmd{
 				kit.At(node3, "set foo bar"), replicate(node4), replicate(node5), waitForSync(),
 				kit.At(node4, "get foo"), kit.At(node4, "readonly"), kit.At(node4, "get foo"),
@@ -199,6 +202,7 @@ func busMessageSteps() []kit.Step {
 		{
 			Name:     "publish",
 			Needs:    healthyCluster(needMembers(fiveNodes()...)),
+			Allowed:  kit.Allow("all"),
 			Answer:   expect.AnswerWhen("all", "none", othersHavePublication),
 			Commands: []kit.Cmd{kit.At(node1, "publish news hello")},
 			Messages: []kit.Messages{kit.See(message.Publish)},

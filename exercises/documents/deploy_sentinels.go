@@ -41,10 +41,11 @@ func deploySteps() []kit.Step {
 	noMajority := expect.Fails(sentinel1, "NOQUORUM", "SENTINEL", "CKQUORUM", lab.MyMaster).In(expect.GossipWithin)
 	return []kit.Step{
 		{
-			Name:   "replica-dies",
-			Roles:  []kit.Role{master, replica},
-			Needs:  watching(needOthersRunning(replica.String()), needOneMaster(master.String(), reconfigureTime)),
-			Answer: expect.Answer("promote", expect.If(stillLeads, "mark")),
+			Name:    "replica-dies",
+			Roles:   []kit.Role{master, replica},
+			Needs:   watching(needOthersRunning(replica.String()), needOneMaster(master.String(), reconfigureTime)),
+			Allowed: kit.Allow("mark"),
+			Answer:  expect.Answer("promote", expect.If(stillLeads, "mark")),
 			Commands: []kit.Cmd{
 				kit.AtLab("kill " + replica.String()),
 				kit.AtLab("wait 5s"),
@@ -68,7 +69,8 @@ func deploySteps() []kit.Step {
 				expect.NoFaults, expect.Running(sentinel1, sentinel2), needMonitoring(master),
 				needKillableTogether(sentinel3, sentinel4),
 			},
-			Answer: expect.Answer("yes", expect.If(noMajority, "no")),
+			Allowed: kit.Allow("no"),
+			Answer:  expect.Answer("yes", expect.If(noMajority, "no")),
 			Commands: []kit.Cmd{
 				kit.AtLab("kill sentinel-3 sentinel-4"), kit.AtLab("wait 5s"), cli(sentinel1, "sentinel ckquorum mymaster"),
 			},

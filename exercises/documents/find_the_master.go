@@ -29,6 +29,7 @@ func findTheMasterLesson() kit.Exercise {
 				Name:     "address",
 				Roles:    []kit.Role{master},
 				Needs:    slices.Concat(noFaults, watchedGroupNeeds(master), []kit.Need{expect.Running(sentinel1)}),
+				Allowed:  kit.Allow("refuses"),
 				Answer:   expect.Answer("forwards", expect.If(expect.Fails(sentinel1, "ERR", "GET", "name"), "refuses")),
 				Commands: []kit.Cmd{kit.At(sentinel1, "get name"), askAddress, kit.At(master.String(), "set name king")},
 				Checks:   []kit.Check{expectAnyKey(master.String())},

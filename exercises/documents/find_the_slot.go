@@ -50,10 +50,11 @@ func findTheSlotLesson() kit.Exercise {
 				Checks:   []kit.Check{expect.BusMessagesRise(via, "ping_sent")},
 			},
 			{
-				Name:   "jitter",
-				Roles:  roles,
-				Needs:  healthyCluster(),
-				Answer: expect.Answer("replaced", expect.If(notSuspected, "stays").And(expect.Role(at, "master"))),
+				Name:    "jitter",
+				Roles:   roles,
+				Needs:   healthyCluster(),
+				Allowed: kit.Allow("stays"),
+				Answer:  expect.Answer("replaced", expect.If(notSuspected, "stays").And(expect.Role(at, "master"))),
 				Commands: []kit.Cmd{
 					kit.At(at, "config get cluster-node-timeout"), kit.At(at, "debug sleep 2"), infoLines(at, "replication", "role"),
 				},

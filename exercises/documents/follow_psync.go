@@ -40,9 +40,10 @@ func psyncRequestSteps() []kit.Step {
 			Checks: []kit.Check{expect.Follows(node2, node1)},
 		},
 		{
-			Name:   "write",
-			Needs:  psyncNeeds(node2),
-			Answer: expect.AnswerWhen("master", "replica", masterRunsReads),
+			Name:    "write",
+			Needs:   psyncNeeds(node2),
+			Allowed: kit.Allow("master"),
+			Answer:  expect.AnswerWhen("master", "replica", masterRunsReads),
 			Commands: []kit.Cmd{
 				cli(node1, "set name king"),
 				cli(node2, "set name queen"),
@@ -145,6 +146,7 @@ func fullResyncSteps() []kit.Step {
 		{
 			Name:     "full",
 			Needs:    append(psyncNeeds(), expect.Running(node3), masterLacksStray()),
+			Allowed:  kit.Allow("gone"),
 			Answer:   expect.Answer("kept", expect.If(expect.NoKey(node3, "stray"), "gone")),
 			Commands: []kit.Cmd{attach(node3, node1), waitForSync(), cli(node3, "get stray")},
 			Look:     []kit.Cmd{cli(node3, "get name")},
@@ -180,6 +182,7 @@ func partialResyncSteps() []kit.Step {
 			Name:       "short-break",
 			ResumeNeed: replicaHasNotStopped,
 			Needs:      restartNeeds(),
+			Allowed:    kit.Allow("partial"),
 			Answer:     replkit.AnswerByResync(node2, node1),
 			Commands:   []kit.Cmd{stop, cli(node1, "set city rome"), start},
 			Messages:   []kit.Messages{kit.See(message.PSync, message.Write).Of(node2)},
@@ -205,6 +208,7 @@ func partialResyncSteps() []kit.Step {
 			Name:       "promote",
 			ResumeNeed: promotionHasNotBegun,
 			Needs:      []kit.Need{expect.NoFaults, expect.Running(node2, node3), siblingsUntilPromotion},
+			Allowed:    kit.Allow("partial"),
 			Answer:     replkit.AnswerByResync(node3, node2, beforeTheStep...),
 			Commands:   []kit.Cmd{kit.AtLab("kill " + node1), cli(node2, "replicaof no one"), attach(node3, node2)},
 			Messages:   []kit.Messages{kit.See(message.PSync).Of(node3, node2)},

@@ -11,6 +11,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/message"
+	"redislab/node/version"
 )
 
 // slotsToGrow is how many slots the document gives to the new master.
@@ -39,11 +40,12 @@ func setUpSteps() []kit.Step {
 		startSixNodesStep(),
 		createStep(),
 		{
-			Name:   "plan",
-			Needs:  asCreated,
-			Answer: expect.AnswerWhen("equal", "one-more", areSlotsEven),
-			Look:   []kit.Cmd{cli(node1, "cluster nodes | grep master")},
-			Checks: []kit.Check{expectThreeMasters(), expectMiddleRangeOwned()},
+			Name:    "plan",
+			Needs:   asCreated,
+			Allowed: kit.Allow("one-more"),
+			Answer:  expect.AnswerWhen("equal", "one-more", areSlotsEven),
+			Look:    []kit.Cmd{cli(node1, "cluster nodes | grep master")},
+			Checks:  []kit.Check{expectThreeMasters(), expectMiddleRangeOwned()},
 		},
 		{
 			Name:   "check",
@@ -52,9 +54,10 @@ func setUpSteps() []kit.Step {
 			Checks: []kit.Check{program.CheckPasses(node1), expect.ClusterInfo(node1, "cluster_slots_ok", "16384")},
 		},
 		{
-			Name:   "info",
-			Needs:  asCreated,
-			Answer: expect.Answer("six", expect.If(expect.ClusterInfo(node1, "cluster_size", "3"), "three")),
+			Name:    "info",
+			Needs:   asCreated,
+			Allowed: kit.Allow("three"),
+			Answer:  expect.Answer("six", expect.If(expect.ClusterInfo(node1, "cluster_size", "3"), "three")),
 			Look: []kit.Cmd{
 				cli(node1, "cluster nodes | grep myself"), cli(node1, "cluster info | grep -E 'state|known|size'"),
 			},
@@ -76,6 +79,7 @@ func keySteps() []kit.Step {
 			Name:     "moved",
 			Roles:    []kit.Role{foo, notFoo},
 			Needs:    healthyCluster(),
+			Allowed:  kit.Allow("redirects"),
 			Answer:   expect.Answer("forwards", expect.If(redirects, "redirects")),
 			Commands: []kit.Cmd{cli(notFoo.String(), "set foo bar"), cli(foo.String(), "set foo bar")},
 			Checks:   []kit.Check{expect.RefusedByAny("MOVED"), clusterkit.Stored("foo")},
@@ -117,6 +121,7 @@ func growSteps() []kit.Step {
 			Roles:    []kit.Role{master, entry},
 			Needs:    append(healthyCluster(needBothKeys, needNoReplica(master)), expect.Running(added)),
 			Do:       addKeys(clusterkit.FillKeyCount),
+			Allowed:  kit.Allow("none"),
 			Answer:   expect.AnswerWhen("share", "none", hasSlots(master, quarter)),
 			Commands: []kit.Cmd{program.AddNode(added, via)},
 			Messages: []kit.Messages{kit.See(message.Meet).Of(added).First(1)},
@@ -167,6 +172,7 @@ func drainSteps() []kit.Step {
 	first := drainHalf("drain", node1, "5461", "2731")
 	first.Look = []kit.Cmd{clusterCLI(leaver.String(), "get foo")}
 	last := drain("drain-rest", node2, lastSlotsRole(), expectNoSlots(leaver))
+	last.Allowed = kit.Allow("master").Since(version.Redis70, "replica")
 	last.Answer = expect.AnswerWhen("master", "replica", isMemberAndMaster(leaver))
 	last.Look = []kit.Cmd{program.Check(via)}
 	return []kit.Step{first, drainHalf("drain-more", node7, "2730", "1365"), last}
@@ -180,6 +186,7 @@ func leaveSteps() []kit.Step {
 			Name:     "leave",
 			Roles:    []kit.Role{leaver, entry},
 			Needs:    append(healthyCluster(needBothKeys, needEmptied(leaver)), expect.Running(leaver.String())),
+			Allowed:  kit.Allow("runs"),
 			Answer:   expect.Answer("stops", expect.If(expect.Up(leaver.String()), "runs")),
 			Commands: []kit.Cmd{program.DelNode(leaver.String(), entry.String()), cli(leaver.String(), "ping")},
 			Checks:   []kit.Check{expect.OfRole(leaver, expectForgotten)},
@@ -216,6 +223,7 @@ func failoverSteps() []kit.Step {
 			Name:     "recover",
 			Roles:    []kit.Role{returningMemberRole()},
 			Needs:    clusterkit.Needs(clusterkit.HealthyExcept(victim), clusterkit.Replaced(victim), needBothKeys),
+			Allowed:  kit.Allow("replica"),
 			Answer:   expect.Answer("master", expect.If(expect.LinkUp(dead), "replica")),
 			Commands: []kit.Cmd{program.Server(dead)},
 			Look:     []kit.Cmd{cli(dead, "cluster nodes")},

@@ -43,6 +43,7 @@ func rackSteps() []kit.Step {
 		{
 			Name:     "suspect",
 			Needs:    needs(link, expect.Running(node3), shard),
+			Allowed:  kit.Allow("no"),
 			Answer:   expect.Answer("yes", expect.If(staysReplica, "no")),
 			Commands: []kit.Cmd{link.command(), kit.AtLab("wait 6s"), cli(node1, "cluster info | grep fail")},
 			Look:     []kit.Cmd{cli(node1, "cluster nodes | grep fail")},
@@ -58,9 +59,10 @@ func rackSteps() []kit.Step {
 			Checks:   []kit.Check{expectHealth(node2, node3, lab.HealthFail)},
 		},
 		{
-			Name:   "stranded",
-			Needs:  needs(rack, shard, rack.needMade),
-			Answer: expect.Answer("yes", expect.If(staysReplica, "no")),
+			Name:    "stranded",
+			Needs:   needs(rack, shard, rack.needMade),
+			Allowed: kit.Allow("no"),
+			Answer:  expect.Answer("yes", expect.If(staysReplica, "no")),
 			Commands: []kit.Cmd{
 				cli(node1, "get hello"),
 				kit.AtLab("kill " + node3),
@@ -145,6 +147,7 @@ func upkeepSteps() []kit.Step {
 			Name:     "manual",
 			Needs:    healthyCluster(needSameShard(node2, node6)),
 			Do:       awaitReplicasInSync,
+			Allowed:  kit.Allow("replica"),
 			Answer:   expect.Answer("down", expect.If(expect.Follows(node2, node6), "replica")),
 			Commands: []kit.Cmd{cli(node6, "cluster failover")},
 			Messages: []kit.Messages{kit.See(message.ManualFailover, message.Vote)},
@@ -187,6 +190,7 @@ func twoMastersStep() kit.Step {
 		Roles:    []kit.Role{survivor, first, second},
 		Needs:    []kit.Need{expect.NoFaults, needOthers},
 		Do:       clusterkit.StopProxy,
+		Allowed:  kit.Allow("none"),
 		Answer:   expect.Answer("both", expect.If(isDown, "none")),
 		Commands: []kit.Cmd{kit.AtLab("kill " + first.String() + " " + second.String())},
 		Look:     []kit.Cmd{cli(survivor.String(), "get hello")},

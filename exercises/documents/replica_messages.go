@@ -84,7 +84,8 @@ func linkMessageSteps() []kit.Step {
 				cutBetween(node1, node2).needNoOtherFault, expect.Running(node1, node2), leadsPSync,
 				cutBetween(node1, node2).untilMade(copiesNode1(node2)),
 			},
-			Answer: expect.Answer("again", expect.If(expectCopy(node2, node1), "once")),
+			Allowed: kit.Allow("once"),
+			Answer:  expect.Answer("again", expect.If(expectCopy(node2, node1), "once")),
 			Commands: []kit.Cmd{
 				kit.AtLab("cut-one-way " + node1 + " " + node2),
 				kit.At(node1, "incr visits"),

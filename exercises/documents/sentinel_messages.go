@@ -89,6 +89,7 @@ func failoverMessageSteps(master kit.Role) []kit.Step {
 				[]kit.Need{expect.Running(threeSentinels()...)},
 			),
 			Do:       shortenDownAfter,
+			Allowed:  kit.Allow("stays"),
 			Answer:   expect.Answer("failover", expect.If(stillUp, "stays")),
 			Commands: []kit.Cmd{kit.AtLab("cut " + sentinel1 + " " + master.String())},
 			Messages: []kit.Messages{kit.See(message.Opinion).Of(sentinel1, sentinel2).First(2)},

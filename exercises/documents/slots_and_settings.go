@@ -28,10 +28,11 @@ func slotLimitSteps(master kit.Role) []kit.Step {
 	refusesTwoSlots := expect.Fails(id, "CROSSSLOT", "MGET", "hello", "bar")
 	return []kit.Step{
 		{
-			Name:   "batch",
-			Roles:  []kit.Role{master},
-			Needs:  healthyCluster(),
-			Answer: expect.Answer("works", expect.If(refusesTwoSlots, "refused")),
+			Name:    "batch",
+			Roles:   []kit.Role{master},
+			Needs:   healthyCluster(),
+			Allowed: kit.Allow("refused"),
+			Answer:  expect.Answer("works", expect.If(refusesTwoSlots, "refused")),
 			Commands: []kit.Cmd{
 				kit.At(id, "mset hello world bar 1"), kit.At(id, "mset hello world {hello}bar 1"), cli(id, "select 1"),
 			},
@@ -63,6 +64,7 @@ func clusterSettingSteps(master kit.Role) []kit.Step {
 			Name:     "shard",
 			Roles:    roles,
 			Needs:    append(clusterkit.Needs(shard.needOthers), needSetting(coverage, "yes"), needSetting(allowReads, "no")),
+			Allowed:  kit.Allow("nothing"),
 			Answer:   expect.Answer("reads", expect.If(refusesReads, "nothing")),
 			Commands: []kit.Cmd{shard.kill(), kit.AtLab("wait 7s"), kit.At(id, "get hello")},
 			Checks: []kit.Check{

@@ -85,6 +85,10 @@ type Step struct {
 	// Answer returns the key of the right choice, computed from the finished step. A step with a question must have one.
 	Answer func(ctx context.Context, r *Run) (key string, err error)
 
+	// Allowed names the answers that the question's explanation allows. Any other fails a run without a learner. nil
+	// allows every choice.
+	Allowed AllowedAnswers
+
 	// Roles are the nodes and numbers that the step takes from the live lab.
 	Roles []Role
 

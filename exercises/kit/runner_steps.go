@@ -272,7 +272,7 @@ var ErrUnsolved = errors.New("the checks hold before the step is solved")
 var ErrChecks = errors.New("a check does not hold")
 
 // RunAll takes the whole exercise without a learner, from Start to Close. In Do mode it first proves that the checks of each solvable
-// step fail before the step is solved.
+// step fail before the step is solved. An answer that a step doesn't allow counts as a failed check.
 func (r *Runner) RunAll(ctx context.Context) (rep Report, err error) {
 	rep = Report{Exercise: r.exercise.ID, Mode: r.mode}
 	began := time.Now()
@@ -286,6 +286,10 @@ func (r *Runner) RunAll(ctx context.Context) (rep Report, err error) {
 	}
 	for {
 		sr, err := r.takeStep(ctx, r.mode == Do)
+		if res, found := r.contradiction(sr.Outcome); found && err == nil {
+			r.notifyProgress(Progress{Kind: Checked, Step: sr.Step, Result: &res})
+			sr.Results, err = append(sr.Results, res), r.failedCheck(res)
+		}
 		rep.Steps, rep.Overload = append(rep.Steps, sr), r.Lab().Overload()
 		if err != nil {
 			return rep, err
@@ -322,12 +326,16 @@ func (r *Runner) takeStep(ctx context.Context, prove bool) (StepReport, error) {
 			return sr, fmt.Errorf("%s: step %s: awaited %q: %w", r.exercise.ID, step.Name, res.Awaited, ctx.Err())
 		}
 		if !res.OK {
-			return sr, fmt.Errorf("%s: step %s: %w: awaited %q, saw %q", r.exercise.ID, step.Name, ErrChecks, res.Awaited, res.Seen)
+			return sr, r.failedCheck(res)
 		}
 	}
 	var err error
 	sr.Outcome, err = r.Answer(ctx)
 	return sr, errors.Join(err, ctx.Err())
+}
+
+func (r *Runner) failedCheck(res Result) error {
+	return fmt.Errorf("%s: step %s: %w: awaited %q, saw %q", r.exercise.ID, r.Step().Name, ErrChecks, res.Awaited, res.Seen)
 }
 
 // requireUnsolvedChecksFail watches the unsolved step for unsolvedWatchTime on the lab's clock. It returns ErrUnsolved if all checks hold in that time.

@@ -84,6 +84,7 @@ func validateStep(ex Exercise, s Step, report func(string, ...any)) {
 	if len(s.Checks) == 0 {
 		report("step %s has no check", s.Name)
 	}
+	validateAllowed(s, report)
 	for _, c := range s.Checks {
 		if c.Name.Incomplete() || c.Probe == nil {
 			report("step %s: check %q needs a name in both languages and a probe", s.Name, c.Name.En)
