@@ -23,12 +23,18 @@ import (
 	"redislab/node/testset"
 )
 
-// Bug is a mistake: a wrong expression in place of the right one or, without a wrong one, a missing statement.
+// Bug is a mistake: a wrong expression in place of the right one, statements too many, or else a missing statement.
 type Bug struct {
-	Name         string
-	File         string // relative to the module's root
-	Right, Wrong string // Right must occur once in the file. Both expressions are evaluated
+	Name  string
+	File  string // relative to the module's root
+	Right string // must occur once in the file, unless After is set
+	After string // occurs once in the file, and the first Right after its beginning is meant
+	Wrong string // both expressions are evaluated
+	Extra string // statements that run before the statement that begins with Right; they may return
 }
+
+// Variable is the environment variable that names the enabled bug. A test may change it while its nodes run.
+const Variable = "PLANTED"
 
 // Tests are the built tests of a package.
 type Tests struct{ program string }
@@ -52,7 +58,7 @@ func Build(t *testing.T, bugs []Bug) Tests {
 func (p Tests) Run(t *testing.T, bug string, args ...string) (passed bool, out string) {
 	t.Helper()
 	c := exec.CommandContext(t.Context(), p.program, args...)
-	c.Env = append(os.Environ(), "PLANTED="+bug)
+	c.Env = append(os.Environ(), Variable+"="+bug)
 	text, err := c.CombinedOutput()
 	var failed *exec.ExitError
 	if err != nil && !errors.As(err, &failed) {
@@ -66,10 +72,8 @@ const bugSwitchSource = `package %s
 
 import "os"
 
-var plantedBug = os.Getenv("PLANTED")
-
 func planted[T any](bug string, right, wrong T) T {
-	if plantedBug == bug {
+	if os.Getenv("` + Variable + `") == bug {
 		return wrong
 	}
 	return right
@@ -81,20 +85,9 @@ func writeOverlay(t *testing.T, dir string, bugs []Bug) string {
 	t.Helper()
 	root := moduleRoot(t)
 	changed := map[string]string{}
-	for _, bug := range bugs {
-		name := filepath.Join(root, filepath.FromSlash(bug.File))
-		text, again := changed[name]
-		if !again {
-			source, err := os.ReadFile(name)
-			if err != nil {
-				t.Fatal(err)
-			}
-			text = string(source)
-		}
-		if strings.Count(text, bug.Right) != 1 {
-			t.Fatalf("%s does not have %q once", bug.File, bug.Right)
-		}
-		changed[name] = strings.Replace(text, bug.Right, bug.switchedSource(), 1)
+	for file, text := range plant(t, root, bugs) {
+		name := filepath.Join(root, filepath.FromSlash(file))
+		changed[name] = text
 		of := regexp.MustCompile(`(?m)^package (\w+)`).FindStringSubmatch(text)
 		changed[filepath.Join(filepath.Dir(name), "planted_bug.go")] = fmt.Sprintf(bugSwitchSource, of[1])
 	}
@@ -110,14 +103,6 @@ func writeOverlay(t *testing.T, dir string, bugs []Bug) string {
 	name := filepath.Join(dir, "overlay.json")
 	writeFile(t, name, list)
 	return name
-}
-
-// switchedSource returns the source text that does the right thing or the wrong one.
-func (b Bug) switchedSource() string {
-	if b.Wrong == "" {
-		return fmt.Sprintf("if planted(%q, true, false) { %s }", b.Name, b.Right)
-	}
-	return fmt.Sprintf("planted(%q, %s, %s)", b.Name, b.Right, b.Wrong)
 }
 
 func moduleRoot(t *testing.T) string {

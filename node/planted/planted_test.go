@@ -25,6 +25,22 @@ func TestOverlayHasEveryBug(t *testing.T) {
 	}
 }
 
+func TestBugsMayShareTheirPlace(t *testing.T) {
+	dir := t.TempDir()
+	writeFile(t, filepath.Join(dir, "m.go"), []byte("func f() { use(n > 1) }; func g() { use(n > 1) }"))
+	got := plant(t, dir, []Bug{
+		{Name: "a", File: "m.go", After: "func g", Right: "n > 1", Wrong: "true"},
+		{Name: "b", File: "m.go", After: "func g", Right: "n > 1", Wrong: "false"},
+		{Name: "c", File: "m.go", After: "func g", Right: "use(n > 1)"},
+		{Name: "d", File: "m.go", After: "func g", Right: "use(", Extra: "return"},
+	})["m.go"]
+	const want = `func f() { use(n > 1) }; func g() { if planted("d", false, true) { return }; ` +
+		`if planted("c", true, false) { use(planted("a", planted("b", n > 1, false), true)) } }`
+	if got != want {
+		t.Errorf("source = %s, want %s", got, want)
+	}
+}
+
 // The test runs itself as the program with the bugs.
 func TestRunEnablesOneBug(t *testing.T) {
 	switch os.Getenv("PLANTED") {

@@ -1,0 +1,5 @@
+package exercises_test
+
+func document1Claims() []lessonClaims {
+	return nil
+}

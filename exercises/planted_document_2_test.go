@@ -1,0 +1,5 @@
+package exercises_test
+
+func document2Claims() []lessonClaims {
+	return nil
+}

@@ -1,0 +1,5 @@
+package exercises_test
+
+func document3Claims() []lessonClaims {
+	return nil
+}

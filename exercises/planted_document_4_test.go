@@ -1,0 +1,5 @@
+package exercises_test
+
+func document4Claims() []lessonClaims {
+	return nil
+}

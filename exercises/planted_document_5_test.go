@@ -1,0 +1,5 @@
+package exercises_test
+
+func document5Claims() []lessonClaims {
+	return nil
+}
