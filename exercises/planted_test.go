@@ -52,8 +52,8 @@ type trial struct {
 func (tr trial) name() string { return tr.lesson + "/" + cmp.Or(tr.step, "any") + "/" + tr.bug }
 
 func routeClaims() []lessonClaims {
-	return slices.Concat(document1Claims(), protectionClaims(), document2Claims(), document3Claims(),
-		document4Claims(), document5Claims())
+	return slices.Concat(replicationClaims(), sentinelClaims(), protectionClaims(), clusterBuildingClaims(),
+		clusterWorkingsClaims())
 }
 
 func allClaims() []lessonClaims { return slices.Concat(tourClaims(), routeClaims(), chapterClaims()) }

@@ -1,0 +1,5 @@
+package exercises_test
+
+func clusterWorkingsClaims() []lessonClaims {
+	return nil
+}

@@ -1,5 +1,0 @@
-package exercises_test
-
-func document1Claims() []lessonClaims {
-	return nil
-}

@@ -1,5 +1,0 @@
-package exercises_test
-
-func document2Claims() []lessonClaims {
-	return nil
-}

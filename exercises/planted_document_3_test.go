@@ -1,5 +1,0 @@
-package exercises_test
-
-func document3Claims() []lessonClaims {
-	return nil
-}

@@ -1,5 +1,0 @@
-package exercises_test
-
-func document4Claims() []lessonClaims {
-	return nil
-}

@@ -1,5 +1,0 @@
-package exercises_test
-
-func document5Claims() []lessonClaims {
-	return nil
-}

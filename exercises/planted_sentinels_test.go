@@ -1,0 +1,5 @@
+package exercises_test
+
+func sentinelClaims() []lessonClaims {
+	return nil
+}
