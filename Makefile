@@ -92,10 +92,15 @@ practice: program ## write a Go client that survives: exercises that you solve i
 # The lesson that walks through each topology.
 TOPOLOGY ?= cluster
 LESSON_single = single/first-node
-LESSON_replicated = replication/first-write
+LESSON_one-to-one = replication/read-only
+LESSON_replicated = $(LESSON_one-to-one)
+LESSON_one-to-many = replication/first-write
+LESSON_master-replica = $(LESSON_one-to-many)
+LESSON_master-slave = $(LESSON_one-to-many)
 LESSON_sentinel = sentinel/failover
 LESSON_cluster = cluster/tour
-TOPOLOGY_LESSON = $(or $(LESSON_$(TOPOLOGY)),$(error TOPOLOGY must be single, replicated, sentinel or cluster))
+TOPOLOGY_LESSON = $(or $(LESSON_$(TOPOLOGY)), \
+	$(error TOPOLOGY must be one of: $(sort $(patsubst LESSON_%,%,$(filter LESSON_%,$(.VARIABLES))))))
 # The number of a document whose main route is played instead.
 DOCUMENT =
 WALKTHROUGH = $(if $(DOCUMENT),document-$(DOCUMENT:document-%=%),$(TOPOLOGY_LESSON))
@@ -103,14 +108,14 @@ WALKTHROUGH = $(if $(DOCUMENT),document-$(DOCUMENT:document-%=%),$(TOPOLOGY_LESS
 IMAGE =
 CONTAINER_BACKEND = --backend $(if $(IMAGE),docker-redis --server $(IMAGE),docker)
 
-containers: build ## in containers, a walkthrough (DOCUMENT=1 to 5) or a lesson (TOPOLOGY=single, replicated, sentinel or cluster); IMAGE=redis:8
+containers: build ## in containers, a walkthrough (DOCUMENT=1 to 5) or a lesson (TOPOLOGY=single, replicated, master-replica, sentinel or cluster); IMAGE=redis:8
 	@./bin/redislab run $(CONTAINER_BACKEND) $(ARGS) $(if $(DOCUMENT),--main-route )$(WALKTHROUGH)
 	@echo
 	@echo "The lab has removed its containers. To take the steps yourself:"
 	@echo "  bin/redislab $(CONTAINER_BACKEND) $(WALKTHROUGH)"
 ifeq ($(DOCUMENT),)
 	@echo "To keep the nodes running:"
-	@echo "  bin/redislab up $(TOPOLOGY:replicated=one-to-one) $(CONTAINER_BACKEND)"
+	@echo "  bin/redislab up $(TOPOLOGY) $(CONTAINER_BACKEND)"
 endif
 
 # `go doc ./node/testset` says how a test names its set.

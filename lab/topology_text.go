@@ -11,6 +11,8 @@ var ErrNoSuchTopology = topology.ErrNoSuchTopology
 // ParseTopology returns the topology that a text describes, with its settings: "one-to-many:3", "tree:2,1", "cluster
 // cluster-node-timeout=5000". A value with spaces stands in quotes: save="60 1". A topology may have up to 250 nodes, sentinels included.
 //
+// "master-replica" and "master-slave" are other names for "one-to-many", and "replicated" is one for "one-to-one".
+//
 //	requirepass=SECRET         protects everything, as WithPassword does
 //	tls=yes                    secures it, as WithTLS does
 //	speaks=7.2                 limits all nodes to a version, as Speaks does

@@ -31,7 +31,7 @@ each command with its key pattern, such as "RPOP jobs". After the fault, it wait
 It exits with status 0 only if they did after every failure. It takes up to two minutes, and doesn't check your data.
 On a busy machine it runs fewer copies at a time, and takes longer.
 
-` + programHelp + "\n\n" + topologyKindsHelp
+` + programHelp
 
 type drillFlags struct {
 	settings
@@ -44,7 +44,9 @@ type drillFlags struct {
 func drillCommand(root *settings) *cobra.Command {
 	var f drillFlags
 	cmd := &cobra.Command{
-		Use: "drill [TOPOLOGY [NAME=VALUE...]] -- COMMAND...", Short: "See whether your program recovers from standard failures", Long: drillHelp,
+		Use:   "drill [TOPOLOGY [NAME=VALUE...]] -- COMMAND...",
+		Short: "See whether your program recovers from standard failures",
+		Long:  drillHelp + "\n\n" + topologyKindsHelp(), ValidArgsFunction: completeTopology,
 		Example: "  redislab drill sentinel -- python worker.py\n  redislab drill sentinel endpoint=master -- node server.js\n" +
 			"  redislab drill cluster --only kill,reshard --junit drill.xml -- ./service\n" +
 			"  redislab drill sentinel --require 'BRPOP jobs' --ignore '* stats:*' --repeat 3 --max-delay 15s -- ./worker",

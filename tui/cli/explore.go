@@ -60,7 +60,7 @@ schedule, many times side by side. A run fails if the program exits with a statu
 The program should work for 10 to 30 s on the lab's clock, send settle, check its data, and exit.
 To check that it recovers, it sends "recovers NAME 10s" before settle, and "works NAME" once an operation succeeds.
 Divide its sleeps and client timeouts by $REDISLAB_SPEED, but not the times that it sends to Redis, such as TTLs.
-` + programHelp + "\n\n" + topologyKindsHelp
+` + programHelp
 
 // exploreFlags are the flags of redislab explore.
 type exploreFlags struct {
@@ -72,7 +72,9 @@ type exploreFlags struct {
 func exploreCommand(root *settings) *cobra.Command {
 	var s exploreFlags
 	cmd := &cobra.Command{
-		Use: "explore [TOPOLOGY [NAME=VALUE...]] [-- COMMAND...]", Short: "Search for faults that lose a write or break your program", Long: exploreHelp,
+		Use:   "explore [TOPOLOGY [NAME=VALUE...]] [-- COMMAND...]",
+		Short: "Search for faults that lose a write or break your program",
+		Long:  exploreHelp + "\n\n" + topologyKindsHelp(), ValidArgsFunction: completeTopology,
 		Example: "  redislab explore sentinel:3,2\n  redislab explore sentinel appendonly=yes min-replicas-to-write=1\n" +
 			"  redislab explore sentinel ips=changing --accept-loss\n  redislab explore cluster --budget minority --without kill,wipe\n  redislab explore sentinel --speed 10 -- python orders.py",
 		RunE: func(cmd *cobra.Command, args []string) error { return s.runCommand(cmd, root, args) },

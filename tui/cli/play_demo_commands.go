@@ -25,17 +25,8 @@ import (
 	"redislab/tui/ports"
 )
 
-// topologyKindsHelp describes the names that lab.ParseTopology accepts.
-const topologyKindsHelp = `TOPOLOGY is one of these:
-
-  single                          one node
-  one-to-one                      a master with one replica
-  one-to-many[:REPLICAS]          a master with several replicas
-  tree[:FANOUT,FANOUT…]           replicas of replicas
-  sentinel[:SENTINELS,REPLICAS]   a master and its replicas, watched by sentinels
-  cluster[:MASTERS,REPLICAS]      a cluster, with REPLICAS replicas per master`
-
-const topologyHelp = topologyKindsHelp + `
+// topologyFilesHelp continues topologyKindsHelp for the commands that also take files and lessons.
+const topologyFilesHelp = `
   FILE                            a line per node: node b replica-of=a zone=west host=h2 replica-priority=10
   FOLDER                          the twin of your own deployment, from its files: see redislab whatif
   LESSON                          the topology of that lesson
@@ -51,7 +42,9 @@ func playCommand(s *settings) *cobra.Command {
 		Long: "Open a playground: a running topology, and a program that keeps writing to it.\nBreak things, and see how the program is affected.\n\n" +
 			"Press /w to save what you did to a file; redislab play FILE replays it. " +
 			"The default topology is sentinel.\n\n" +
-			"With a COMMAND, your own program runs in the playground instead, and its output goes to a file.\n" + programHelp + "\n\n" + topologyHelp,
+			"With a COMMAND, your own program runs in the playground instead, and its output goes to a file.\n" + programHelp + "\n\n" +
+			topologyKindsHelp() + topologyFilesHelp,
+		ValidArgsFunction: completeTopology,
 		Example: "  redislab play\n  redislab play cluster:4,2\n  redislab play sentinel down-after-milliseconds=1500\n  redislab play --backend redis playground-1.txt\n" +
 			"  redislab play cluster -- node worker.js",
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -39,7 +39,8 @@ func upCommand(root *settings) *cobra.Command {
 			"Even if it passes, exit with 1 after a lost acked write, a broken rule, or a fault on a link or client\n" +
 			"that doesn't exist. If faults keep up from judging the writes, it repairs them first.\n" +
 			"With --dir, the subfolder before-repair keeps the data that such a repair may have erased.\n\n" +
-			programHelp + "\n\n" + topologyHelp,
+			programHelp + "\n\n" + topologyKindsHelp() + topologyFilesHelp,
+		ValidArgsFunction: completeTopology,
 		Example: "  redislab up sentinel:3,2\n  redislab up sentinel --speed 10 -- pytest\n  redislab up cluster --fixture\n" +
 			"  redislab up --ports free single\n  redislab up --backend redis --dir ./data tree:2,1",
 		RunE: func(cmd *cobra.Command, args []string) error {

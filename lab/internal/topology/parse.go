@@ -16,7 +16,8 @@ import (
 )
 
 // Names lists the shapes that Parse accepts.
-const Names = "single, one-to-one, one-to-many[:REPLICAS], tree[:FANOUT,FANOUT…], sentinel[:SENTINELS,REPLICAS] or cluster[:MASTERS,REPLICAS]"
+const Names = "single, one-to-one (also replicated), one-to-many[:REPLICAS] (also master-replica or master-slave), " +
+	"tree[:FANOUT,FANOUT…], sentinel[:SENTINELS,REPLICAS] or cluster[:MASTERS,REPLICAS]"
 
 // ErrNoSuchTopology is wrapped in the error for an unknown shape.
 var ErrNoSuchTopology = say.Errorf("no such topology", "没有这种拓扑")
@@ -161,9 +162,21 @@ func countNodes(name string, sizes []int) int {
 	return total
 }
 
+// resolveAlias returns the lab's own name for a shape. Any other word stays as it is.
+func resolveAlias(name string) string {
+	switch name {
+	case "master-replica", "master-slave":
+		return "one-to-many"
+	case "replicated": // as docker.RunReplicated and docker/replicated/compose.yml start it
+		return "one-to-one"
+	}
+	return name
+}
+
 // parseShape returns the topology that a word like "sentinel:3,2" names. Sizes that are missing get their usual values.
 func parseShape(word string) (Plan, error) {
 	name, args, _ := strings.Cut(word, ":")
+	name = resolveAlias(name)
 	sizes, err := parseSizes(args, name == "cluster" || name == "sentinel")
 	if err == nil && countNodes(name, sizes) > maxNodes {
 		err = errTooManyNodes

@@ -24,6 +24,8 @@ func TestParseErrors(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                         "no such topology…",
 		"single:2":                 "no such topology…",
+		"replicated:2":             `no such topology: "replicated:2"; use …master-slave…`,
+		"master-slave:250":         `topology "master-slave:250": …250…`,
 		"tree:1,0":                 `…"0" is not a number of nodes…`,
 		"single hz":                `…"hz" is not a setting…`,
 		"single tls=1":             "…tls is yes or no",
@@ -41,6 +43,18 @@ func TestParseErrors(t *testing.T) {
 	} {
 		_, err := Parse(text)
 		testkit.Match(t, text, err, want)
+	}
+}
+
+func TestAliases(t *testing.T) {
+	for alias, name := range map[string]string{
+		"master-slave":                     "one-to-many",
+		"master-replica:3 hz=5":            "one-to-many:3 hz=5",
+		"replicated":                       "one-to-one",
+		"replicated\nnode node-2 zone=far": "one-to-one\nnode node-2 zone=far",
+	} {
+		got, want := mustParse(t, alias), mustParse(t, name)
+		testkit.Equal(t, alias, fmt.Sprint(got.Name, got.Nodes), fmt.Sprint(want.Name, want.Nodes))
 	}
 }
 
