@@ -1,6 +1,10 @@
 package exercises
 
-import "redislab/exercises/kit"
+import (
+	"slices"
+
+	"redislab/exercises/kit"
+)
 
 // General fills in the placeholders of a lesson's text without a run.
 //
@@ -17,4 +21,19 @@ func ItemsOf(ex kit.Exercise) (items []Item) {
 		}
 	}
 	return items
+}
+
+// PathFirst puts the first path before the chapters, which keep their other lessons.
+//
+// Deprecated: Use [Chapters] and [Courses].
+func PathFirst(chapters []kit.Chapter) []kit.Chapter {
+	path := Path()
+	out := []kit.Chapter{path}
+	for _, ch := range chapters {
+		ch.Lessons = slices.DeleteFunc(slices.Clone(ch.Lessons), func(ex kit.Exercise) bool {
+			return slices.ContainsFunc(path.Lessons, func(on kit.Exercise) bool { return on.ID == ex.ID })
+		})
+		out = append(out, ch)
+	}
+	return out
 }

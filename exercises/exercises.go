@@ -46,7 +46,7 @@ func buildChapters() []kit.Chapter {
 		{ID: "failures", Title: kit.T("When a cluster fails", "集群出故障时"), Lessons: failures.Lessons()},
 		{ID: "bus", Title: kit.T("Inside the bus", "总线内部"), Lessons: bus.Lessons()},
 		{ID: "living", Title: kit.T("Living with a cluster", "集群的日常"), Lessons: living.Lessons()},
-		{ID: documents.ChapterID, Title: kit.T("Build and keep", "从头搭建"), Lessons: documents.Lessons()},
+		{ID: documents.ChapterID, Title: kit.T("The five documents", "五份讲义"), Lessons: documents.Lessons()},
 		{ID: "versions", Title: kit.T("Since Redis 7.0", "Redis 7.0 之后"), Lessons: versions.Lessons()},
 		{ID: "trouble", Title: kit.T("What is broken here?", "哪里坏了？"), Lessons: trouble.Lessons()},
 		{ID: "incidents", Title: kit.T("Real incidents", "真实事故"), Lessons: incidents.Lessons()},

@@ -10,14 +10,17 @@ import (
 	"redislab/exercises/kit"
 )
 
-// PathID is the ID of the first path, which is shown and named like a chapter.
+// PathID is the ID of the course "First path". No menu offers it, but commands and class plans can name it.
 const PathID = "first-path"
 
-// TourID is the ID of the tour of six nodes, which is the cluster's part of the path.
+// BuildPathID is the ID of the course "Build it yourself". No menu offers it either.
+const BuildPathID = "build-it-yourself"
+
+// TourID is the ID of the tour of six nodes.
 const TourID = cluster.TourID
 
-// BuildPathID is the ID of the path "Build it yourself".
-const BuildPathID = "build-it-yourself"
+// ChallengesID is the ID of the course with all challenges.
+const ChallengesID = "challenges"
 
 // Courses returns the courses that take lessons from several chapters, and the tour. The lessons belong to their
 // chapters too. All callers share the result, and must not change it.
@@ -25,9 +28,14 @@ func Courses() []course.Course { return builtCourses() }
 
 var builtCourses = sync.OnceValue(func() []course.Course {
 	all := All()
+	challenges := slices.DeleteFunc(slices.Clone(all), func(ex kit.Exercise) bool { return !ex.Challenge })
 	return []course.Course{
 		{
-			ID: PathID, Title: kit.T("First path: one node to a cluster, about an hour", "入门路线：从单节点到集群，约一小时"),
+			ID: ChallengesID, Title: kit.T("Challenges", "挑战"),
+			SkipsFinished: true, End: course.RecapAndOffers, Sections: course.Of(challenges...).Sections,
+		},
+		{
+			ID: PathID, Title: kit.T("First path", "入门路线"),
 			SkipsFinished: true, End: course.Recap,
 			Sections: wholeLessons(all,
 				"single/first-node",
@@ -37,7 +45,7 @@ var builtCourses = sync.OnceValue(func() []course.Course {
 				"trouble/no-quorum", "trouble/lose-a-write"),
 		},
 		{
-			ID: BuildPathID, Title: kit.T("Build it yourself: replicas, sentinels, a cluster", "亲手搭建：主从、哨兵、集群"),
+			ID: BuildPathID, Title: kit.T("Build it yourself", "亲手搭建"),
 			IsHandsOn: true, SkipsFinished: true,
 			Sections: wholeLessons(all,
 				"replication/start-all", "replication/read-only",
@@ -89,17 +97,4 @@ func DocumentPorts(lessonID string) []int {
 		return []int{6379, 7001}
 	}
 	return nil
-}
-
-// PathFirst puts the first path before the chapters, which keep their other lessons.
-func PathFirst(chapters []kit.Chapter) []kit.Chapter {
-	path := Path()
-	out := []kit.Chapter{path}
-	for _, ch := range chapters {
-		ch.Lessons = slices.DeleteFunc(slices.Clone(ch.Lessons), func(ex kit.Exercise) bool {
-			return slices.ContainsFunc(path.Lessons, func(on kit.Exercise) bool { return on.ID == ex.ID })
-		})
-		out = append(out, ch)
-	}
-	return out
 }

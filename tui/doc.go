@@ -33,7 +33,7 @@
 //	page/curriculum      the list of lessons
 //	page/lesson          a lesson or playground
 //	page/handout         the documents' sections, and their claims with our verdicts
-//	page/recap           the summary of the first path
+//	page/recap           the summary at the end of a course
 //	page/follow          redislab watch
 //	page/coding          redislab practice
 //

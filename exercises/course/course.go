@@ -8,9 +8,10 @@
 //
 // # Adding a course
 //
-//  1. Add an entry to the list behind Courses in exercises/path.go. redislab list, redislab run and class plans then
-//     know its ID.
-//  2. Offer it on the start screen with one call of courseEntry in tui/page/welcome/documents_menu.go.
+//  1. Add an entry to the list behind Courses in exercises/path.go. redislab NAME, redislab list, redislab run and
+//     class plans then know its ID, and Continue returns to it.
+//  2. The screens lead one way, so most courses need no more. A new stage of that way needs an entry in
+//     tui/page/welcome/main_menu.go, and a case in stageAfter in tui/app/go_on.go.
 package course
 
 import (
@@ -41,7 +42,7 @@ type End int
 const (
 	BackToMenu     End = iota
 	Recap              // a summary of what the learner saw
-	RecapAndOffers     // that summary, which also offers a playground and the next document
+	RecapAndOffers     // that summary, which also offers a playground and what follows the course
 )
 
 // Section is a section of a source document, or else a whole lesson. It has at least one step.

@@ -56,10 +56,10 @@ type Config struct {
 	StartupNotice   string     // shown at the start
 	LastLessonID    string     // the ID of the lesson that was taken last
 	OpenLessonID    string     // the ID of the lesson to open at once; "" for the list
-	OpenCourseID    string     // the course in which to take that lesson: see page.OpenLesson
+	OpenCourseID    string     // the course of that lesson or, without one, the course to continue at once
 	OpenDocumentID  string     // the ID of the walkthrough whose sections to list at once
 	Seed            uint       // see page.Common
-	// LastWalk is set if the learner has taken a walkthrough since their last lesson.
+	// LastWalk names the course that the learner took last. For a document, it also has their place in it.
 	LastWalk state.WalkPlace
 	// SaveSummary writes the summary of the path to a new file, and returns the name of the file.
 	SaveSummary         func(markdown string) (file string, err error)
@@ -75,7 +75,7 @@ type Config struct {
 	OnlyPage      page.Open     // the program begins at that page, and ends with it; "" for none
 
 	// What a teacher has chosen.
-	HasClassPlan   bool          // the first chapter is the plan of the class, and takes the place of the first path
+	HasClassPlan   bool          // the first chapter is the plan of the class
 	FirstLessonID  string        // the ID of the lesson or the demonstration with which the class begins
 	HiddenChapters []kit.Chapter // lessons that are not listed; they still prove claims
 }
@@ -124,6 +124,7 @@ func New(cfg Config) *Model {
 	m.lessonList = curriculum.New(c, cfg.Chapters, cfg.Store, m.missingCapabilities)
 	m.pages.push(m.lessonList)
 	m.recordCheckpointedSteps()
+	m.recognizeUnnotedCourse()
 	m.lessonList.SelectNext(cfg.LastLessonID)
 	if cfg.ShowStartScreen {
 		m.open(page.OpenStartScreen)
@@ -168,8 +169,8 @@ func (m *Model) Init() tea.Cmd {
 		m.updateEntry()
 		return cmd
 	}
-	if m.cfg.OpenLessonID != "" {
-		return page.Send(openEntryLesson{ID: m.cfg.OpenLessonID, CourseID: m.cfg.OpenCourseID})
+	if id := m.namedLesson(); id != "" {
+		return page.Send(openEntryLesson{ID: id, CourseID: m.cfg.OpenCourseID})
 	}
 	id := m.firstLesson()
 	if id == "" {
@@ -259,11 +260,13 @@ func (m *Model) quit() tea.Cmd {
 	return m.pages.top().Close(quitMsg{})
 }
 
+// saveSettings stores the language, the mode, and what Continue returns to.
 func (m *Model) saveSettings() tea.Cmd {
 	mode := m.common.Mode
 	if m.common.MustAskMode {
 		mode = ""
 	}
+	m.noteCourse(m.visit())
 	set := state.Settings{Lang: string(m.common.Lang), Mode: string(mode)}
 	set.Lesson, set.Walk = m.cfg.LastLessonID, m.cfg.LastWalk
 	if err := m.cfg.Store.SetSettings(set); err != nil {

@@ -319,7 +319,7 @@ func TestNextLessonFollows(t *testing.T) {
 	}
 }
 
-// In the demonstration, the lab acts in every mode. Afterwards the start screen selects the path. The list
+// In the demonstration, the lab acts in every mode. Afterwards the start screen selects the tour. The list
 // starts the demonstration with one key too.
 func TestFirstStart(t *testing.T) {
 	w := &fakeApp{store: newMemoryStore()}
@@ -332,8 +332,8 @@ func TestFirstStart(t *testing.T) {
 	if len(w.sessions) != 1 || w.sessions[0].Ex.ID != "play/demo" || w.modes[0] != kit.Watch {
 		t.Fatalf("opened %d labs, %v; want len(w.sessions) = 1, w.sessions[0].Ex.ID = %q, w.modes[0] = %v", len(w.sessions), w.modes, "play/demo", kit.Watch)
 	}
-	if sendMsg(m, enter); !strings.Contains(m.View(), "▸ p  Take the first path") || w.sessions[0].CloseCount() != 1 {
-		t.Errorf("after the demonstration:\n%s\nwant it to contain %q, w.sessions[0].Closed() = 1", m.View(), "▸ p  Take the first path")
+	if sendMsg(m, enter); !strings.Contains(m.View(), "▸ s  The tour") || w.sessions[0].CloseCount() != 1 {
+		t.Errorf("after the demonstration:\n%s\nwant the tour selected, and the lab closed once", m.View())
 	}
 	sendMsg(m, runesKey("a"))
 	sendMsg(m, runesKey("d"))

@@ -5,8 +5,6 @@ import (
 	"testing"
 
 	tea "github.com/charmbracelet/bubbletea"
-
-	"redislab/exercises"
 )
 
 func TestWhereAClassBegins(t *testing.T) {
@@ -25,7 +23,7 @@ func TestWhereAClassBegins(t *testing.T) {
 			w.store.finished[id+"do"] = true
 		}
 		cfg := w.config()
-		cfg.Chapters[0].ID, cfg.HasClassPlan, cfg.FirstLessonID, cfg.LastLessonID = exercises.PathID, true, c.openLessonAt, c.last
+		cfg.HasClassPlan, cfg.FirstLessonID, cfg.LastLessonID = true, c.openLessonAt, c.last
 		m := New(cfg)
 		m.common.WrapWaitingCmd = func(tea.Cmd) tea.Cmd { return nil }
 		runCmd(m, m.Init())

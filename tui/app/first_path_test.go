@@ -49,7 +49,7 @@ func newAppDriver(t *testing.T, dir string, options ...func(*Config)) *appDriver
 	}
 	s := &appDriver{t: t, diskStore: diskStore{store}}
 	cfg := s.config()
-	cfg.Chapters, cfg.Store, cfg.ShowStartScreen = exercises.PathFirst(exercises.Chapters()), s.diskStore, true
+	cfg.Chapters, cfg.Store, cfg.ShowStartScreen = exercises.Chapters(), s.diskStore, true
 	cfg.Mode, cfg.LastLessonID = kit.Mode(store.Settings().Mode), store.Settings().Lesson
 	cfg.LastWalk = store.Settings().Walk
 	cfg.SaveSummary = func(text string) (string, error) {
@@ -63,6 +63,11 @@ func newAppDriver(t *testing.T, dir string, options ...func(*Config)) *appDriver
 	s.common.WrapWaitingCmd = func(tea.Cmd) tea.Cmd { return nil }
 	t.Cleanup(s.CancelBackgroundWork)
 	return s
+}
+
+// withLessons replaces the curriculum.
+func withLessons(lessons ...kit.Exercise) func(*Config) {
+	return func(cfg *Config) { cfg.Chapters = []kit.Chapter{{Lessons: lessons}} }
 }
 
 func (s *appDriver) press(keys string) {
@@ -170,7 +175,7 @@ func TestLaunchLeadsBackToTheStart(t *testing.T) {
 
 // A returning learner is one key from the last lesson, even after a visit to a playground.
 func TestContinueLastLesson(t *testing.T) {
-	dir, want := t.TempDir(), exercises.Path().Lessons[1].ID
+	dir, want := t.TempDir(), exercises.All()[1].ID
 	newAppDriver(t, dir).press("a j enter enter")
 	newAppDriver(t, dir).press("3")
 	s := newAppDriver(t, dir)
@@ -196,7 +201,7 @@ func TestEnterStartsAndContinuesTheTour(t *testing.T) {
 
 func TestPlannedClassHasNoStartScreen(t *testing.T) {
 	cfg := (&fakeApp{store: newMemoryStore()}).config()
-	cfg.Chapters[0].ID, cfg.HasClassPlan = exercises.PathID, true
+	cfg.HasClassPlan = true
 	m := New(cfg)
 	sendMsg(m, runesKey("s"))
 	if m.startScreen() != nil || strings.Contains(m.View(), i18n.StartScreen.In(m.common.Lang)) {
@@ -226,16 +231,15 @@ func TestReleasedPathLeadsToTheNewLessons(t *testing.T) {
 		}
 	}
 	s := newAppDriver(t, dir)
-	s.press("m")
-	s.wantText(fmt.Sprintf("%d/%d", len(path)-len(want), len(path)))
-	for s.press("q c"); s.lesson() != nil && len(got) < len(path); s.finishLesson() {
+	s.wantText("c  Continue", "First path")
+	for s.press("c"); s.lesson() != nil && len(got) < len(path); s.finishLesson() {
 		got = append(got, s.Status().Lesson.ID)
 	}
 	if len(want) == 0 || !slices.Equal(got, want) {
 		t.Errorf("lessons taken = %v, want %v", got, want)
 	}
 	s.wantText(i18n.RecapWhatYouSawTab.In(s.common.Lang), fmt.Sprintf("%d/%d lessons done", len(path), len(path)))
-	s.press("q p")
+	s.press("q a p")
 	s.wantText(i18n.RecapWhatYouSawTab.In(s.common.Lang))
 }
 
@@ -245,9 +249,8 @@ func TestSummaryOfReleasedRecords(t *testing.T) {
 	if err := os.CopyFS(dir, os.DirFS("../cli/testdata/released/state")); err != nil {
 		t.Fatal(err)
 	}
-	s := newAppDriver(t, dir)
 	ex := lessonOf("single/first-node")
-	s.cfg.Chapters[0].Lessons = []kit.Exercise{ex, lessonOf("single/password")}
+	s := newAppDriver(t, dir, withLessons(ex, lessonOf("single/password"), lessonOf("replication/backup")))
 	s.press("a p w")
 	q := ex.Steps[stepIndex(ex, "role")].Question
 	for _, want := range []string{
@@ -268,7 +271,7 @@ func TestSummaryIsComplete(t *testing.T) {
 		questions += len(slices.DeleteFunc(slices.Clone(ex.Steps), func(st kit.Step) bool { return st.Question == nil }))
 	}
 	s := newAppDriver(t, dir)
-	s.press("p w L w")
+	s.press("a p w L w")
 	for _, text := range s.savedSummaries {
 		if n := strings.Count(text, "\n- ✗ "); n != questions || kit.Unfilled(text) != "" || strings.Contains(text, "%!") {
 			t.Errorf("%d wrong predictions, want %d; placeholder %q in\n%s", n, questions, kit.Unfilled(text), text)
@@ -300,11 +303,10 @@ func openSummary(t *testing.T, wrong ...string) *appDriver {
 	for _, ex := range path {
 		recordFinishedLesson(t, dir, ex, slices.Contains(wrong, ex.ID))
 	}
-	s := newAppDriver(t, dir)
-	s.cfg.Chapters[0].Lessons = path
-	s.cfg.Chapters = append(s.cfg.Chapters[:1], kit.Chapter{Lessons: []kit.Exercise{
-		lessonWithQuestion("a/topic"), lessonWithQuestion("a/far", "a/path", "a/next"), lessonWithQuestion("a/next", "a/path"), lessonWithQuestion("b/next", "b/path"), lessonWithQuestion("c/other"),
-	}})
+	s := newAppDriver(t, dir, withLessons(append(path,
+		lessonWithQuestion("a/topic"), lessonWithQuestion("a/far", "a/path", "a/next"),
+		lessonWithQuestion("a/next", "a/path"), lessonWithQuestion("b/next", "b/path"), lessonWithQuestion("c/other"),
+	)...))
 	sendMsg(s.Model, page.OpenRecap)
 	return s
 }
@@ -352,9 +354,9 @@ func TestMissedQuestionsAreAskedAgain(t *testing.T) {
 func TestSummaryHasTheValuesOfTheRun(t *testing.T) {
 	dir := t.TempDir()
 	var s *appDriver
-	for _, keys := range []string{"p 2 enter", "p w"} {
-		s = newAppDriver(t, dir)
-		s.cfg.Chapters[0].Lessons, s.common.MustAskMode = []kit.Exercise{lessonWithQuestion("a/path")}, false
+	for _, keys := range []string{"a enter 2 enter", "a p w"} {
+		s = newAppDriver(t, dir, withLessons(lessonWithQuestion("a/path")))
+		s.common.MustAskMode = false
 		s.cfg.OpenSession = func(ex kit.Exercise, _ kit.Mode, _ i18n.Lang) (lesson.Session, error) {
 			f := fake.New(ex)
 			f.Placeholders = strings.NewReplacer("{val:took}", "3.2s", "{val:remark}", "")

@@ -12,6 +12,7 @@ import (
 	"redislab/exercises/play"
 	"redislab/exercises/walkthrough"
 	"redislab/lab"
+	"redislab/lab/say"
 	"redislab/tui/i18n"
 	"redislab/tui/page"
 	"redislab/tui/page/recap"
@@ -47,31 +48,28 @@ func (m *Model) endCourse(c course.Course) {
 		m.pages.showNotice(i18n.DocumentEnd.In(lang))
 	case m.isPlanDone():
 		m.lessonList.Notice = i18n.PlanDone.In(lang)
-	case c.ID == exercises.PathID && m.lessonList.PathDone():
-		m.pages.showNotice(i18n.FirstPathDone.In(lang))
 	}
 	if start := m.startScreen(); start != nil {
 		m.offerToContinue(start)
+		start.SelectSuggested()
 	}
 	switch {
 	case c.End == course.RecapAndOffers && !m.cfg.HasClassPlan: // in a class, the teacher has chosen what follows
-		m.pages.push(m.newRecap(c.Lessons(), onwardFrom(c)))
+		m.pages.push(m.newRecap(c.Lessons(), m.onwardFrom(c)))
 	case c.End != course.BackToMenu:
 		m.pages.push(m.newRecap(c.Lessons(), nil))
-	case m.startScreen() != nil:
-		m.startScreen().SelectFirst()
 	}
 }
 
 func (m *Model) newRecap(lessons []kit.Exercise, onward *recap.Onward) page.Page {
 	return recap.New(m.common, recap.Source{
-		Learner: m.lessonList, Path: lessons, Chapters: m.cfg.Chapters, Attempts: m.cfg.Store.Attempts, Onward: onward,
+		Learner: m.lessonList, Path: lessons, Chapters: m.lessonList.Listed(),
+		Attempts: m.cfg.Store.Attempts, Onward: onward,
 	}, m.cfg.SaveSummary)
 }
 
-// onwardFrom offers the playground that is like a course's longest lesson, and the next document. That is the first one
-// after other courses. After the last document, it offers the start screen.
-func onwardFrom(c course.Course) *recap.Onward {
+// onwardFrom offers the playground that is like a course's longest lesson, and what follows the course.
+func (m *Model) onwardFrom(c course.Course) *recap.Onward {
 	longest := slices.MaxFunc(c.Lessons(), func(a, b kit.Exercise) int { return len(a.Steps) - len(b.Steps) })
 	topology, nodes := "one-to-many", longest.Topology().Nodes
 	switch {
@@ -80,13 +78,24 @@ func onwardFrom(c course.Course) *recap.Onward {
 	case slices.ContainsFunc(nodes, func(n lab.NodeSpec) bool { return n.Sentinel }):
 		topology = "sentinel"
 	}
-	onward := &recap.Onward{
-		Playground: page.OpenPlayground{Topology: play.WithShortTimeout(topology)},
-		NextTitle:  i18n.StartScreen, Next: page.OpenStartScreen,
-	}
-	routes := walkthrough.Routes()
-	if next := slices.IndexFunc(routes, func(d course.Course) bool { return d.ID == c.ID }) + 1; next < len(routes) {
-		onward.NextTitle, onward.Next = routes[next].Title, page.OpenDocument{ID: routes[next].ID}
-	}
+	onward := &recap.Onward{Playground: page.OpenPlayground{Topology: play.WithShortTimeout(topology)}}
+	onward.NextTitle, onward.Next = m.stageAfter(c)
 	return onward
+}
+
+// stageAfter returns the title of what follows a course, and the message that opens it. The way is: the tour, the
+// documents in order, the challenges, the exercises.
+func (m *Model) stageAfter(c course.Course) (kit.Text, tea.Msg) {
+	routes := walkthrough.Routes()
+	next := slices.IndexFunc(routes, func(d course.Course) bool { return d.ID == c.ID }) + 1
+	switch {
+	case c.ID == exercises.ChallengesID && m.common.CanPractice:
+		return i18n.MenuPractice, page.OpenPractice
+	case c.ID == exercises.ChallengesID:
+		return i18n.MenuLibrary, page.OpenLessonList{}
+	case next == len(routes):
+		return i18n.MenuChallenges, page.OpenLessonList{Challenges: true}
+	}
+	title := say.Textf(i18n.RecapDocumentN.En, i18n.RecapDocumentN.Zh, next+1, routes[next].Title)
+	return title, page.OpenDocument{ID: routes[next].ID}
 }

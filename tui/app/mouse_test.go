@@ -27,13 +27,13 @@ func TestMouseOpensEntriesAndLessons(t *testing.T) {
 		sendMsg(s.Model, page.SetMode{Mode: kit.Do})
 		s.common.SetLang(lang)
 		s.click(i18n.MenuMore.In(lang))
-		s.click(i18n.MenuAllLessons.In(lang))
-		title := string([]rune(lessonOf("sentinel/old-master").Title.In(lang))[:8])
+		s.click(i18n.MenuLibrary.In(lang))
+		title := string([]rune(lessonOf("replication/first-write").Title.In(lang))[:8])
 		if s.click(title); s.lesson() != nil {
 			t.Fatal("the first click opened a lesson, want it only selected")
 		}
-		if s.click(title); s.lesson() == nil || s.Status().Lesson.ID != "sentinel/old-master" {
-			t.Fatalf("the second click didn't open sentinel/old-master:\n%s", s.View())
+		if s.click(title); s.Status().Lesson.ID != "replication/first-write" {
+			t.Fatalf("the second click didn't open replication/first-write:\n%s", s.View())
 		}
 		s.press("/f")
 		kill, _ := lab.LookupCommand("kill")

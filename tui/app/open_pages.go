@@ -5,6 +5,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
+	"redislab/exercises/course"
 	"redislab/exercises/play"
 	"redislab/lab"
 	"redislab/lab/say"
@@ -21,7 +22,7 @@ import (
 func (m *Model) open(name page.Open) tea.Cmd {
 	p := map[page.Open]func() page.Page{
 		page.OpenStartScreen: m.newStartScreen,
-		page.OpenRecap:       func() page.Page { return m.newRecap(m.lessonList.PathLessons(), nil) },
+		page.OpenRecap:       func() page.Page { return m.newRecap(m.lessonList.SummaryLessons(), nil) },
 		page.OpenHandout:     m.newHandout,
 		page.OpenWatch:       func() page.Page { return follow.New(m.common, m.cfg.StartWatching()) },
 		page.OpenExampleTest: func() page.Page { return welcome.NewExampleCard(m.common) },
@@ -45,7 +46,8 @@ func (m *Model) navigate(msg tea.Msg) tea.Cmd {
 		m.entry = isLab
 		return m.openLesson(page.OpenLesson(msg))
 	case page.OpenLessonList:
-		m.pages.removeIf(is[*welcome.StartScreen])
+		m.returnToList()
+		m.lessonList.Show(msg.Challenges, m.cfg.LastLessonID)
 	case page.OpenDocument:
 		m.open(page.OpenHandout)
 		m.handout().ShowDocument(msg.ID)
@@ -60,10 +62,9 @@ func (m *Model) navigate(msg tea.Msg) tea.Cmd {
 		return m.openLesson(page.OpenLesson{ID: m.cfg.Demo.ID})
 	case page.ContinueAfterDemo:
 		if m.cfg.HasClassPlan {
-			return m.openLesson(page.OpenLesson{ID: m.lessonList.NextOnPath()})
+			return m.openLesson(page.OpenLesson{ID: m.nextOrFirst(course.Of(m.cfg.Chapters[0].Lessons...), "")})
 		}
-		m.open(page.OpenStartScreen)
-		m.startScreen().SelectPath()
+		return m.open(page.OpenStartScreen)
 	case page.OpenPlayground:
 		t, err := lab.ParseTopology(msg.Topology)
 		if err == nil {
@@ -110,27 +111,17 @@ func (m *Model) handout() *handout.Model {
 	return find[*handout.Model](m.pages)
 }
 
-// newStartScreen closes all pages above the list.
-func (m *Model) newStartScreen() page.Page {
+// returnToList closes all pages above the list.
+func (m *Model) returnToList() {
 	m.pages.removeIf(func(p page.Page) bool { return p != m.lessonList })
 	m.entry = nil
+}
+
+func (m *Model) newStartScreen() page.Page {
+	m.returnToList()
 	start := welcome.NewStartScreen(m.common, m.lessonList)
 	m.offerToContinue(start)
 	return start
-}
-
-// offerToContinue makes the start screen offer the last walkthrough or lesson, if there is one to go on with.
-func (m *Model) offerToContinue(start *welcome.StartScreen) {
-	start.ResumeWalk, _ = m.visitToContinue()
-	start.ResumeLesson = nil
-	if last, ok := m.findLesson(m.cfg.LastLessonID); !ok || last.Free {
-		return
-	}
-	m.lessonList.EndSearch()
-	m.lessonList.SelectNext(m.cfg.LastLessonID)
-	if ex := m.lessonList.Selected(); ex != nil && m.lessonList.IsLeft(*ex) {
-		start.ResumeLesson = ex
-	}
 }
 
 // newHandout closes the recap that may have led here.

@@ -88,7 +88,7 @@ func TestTheTourEndsInTheRecap(t *testing.T) {
 
 	s = afterTour(t)
 	s.press("q")
-	s.wantText(i18n.MenuLaunchTitle.En)
+	s.wantText("▸ b  Five documents")
 }
 
 func TestEnterLeadsOutOfTheRecap(t *testing.T) {
@@ -119,6 +119,8 @@ func TestEachDocumentEndsInTheRecap(t *testing.T) {
 			s.finishDocument(d)
 			s.press("n")
 			if i == len(routes)-1 {
+				s.wantText("› Challenges", "▸ ○ "+s.lessonList.Challenges()[0].Title.En)
+				s.press("q")
 				s.wantText(i18n.MenuLaunchTitle.En)
 				return
 			}

@@ -42,7 +42,7 @@ func TestOnlyOwnersMayFollowATutorial(t *testing.T) {
 			{page.OpenWatch, "read-only"},
 			{page.ToggleHelp{}, "dismiss"},
 			{widget.Press("x")[0], "read-only"},
-			{page.LeavePage{}, "All lessons"},
+			{page.LeavePage{}, "Library"},
 		} {
 			if m.Update(step.msg); !strings.Contains(m.View(), step.want) {
 				t.Fatalf("after %T, want %q in:\n%s", step.msg, step.want, m.View())

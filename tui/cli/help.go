@@ -10,7 +10,7 @@ import (
 const rootHelp = `Redis Lab teaches replication, Sentinel and Cluster on live nodes.
 
   redislab tour            see hash tags, an election and a reshard
-  redislab document-2      walk through the second of five documents
+  redislab document-1      walk through the first of five documents
   redislab play sentinel   break a topology in the playground
 
 Run it without arguments for the start screen, or name a lesson to open it.

@@ -16,6 +16,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"redislab/docker"
+	"redislab/exercises"
+	"redislab/exercises/course"
 	"redislab/exercises/kit"
 	"redislab/exercises/walkthrough"
 	"redislab/lab/output"
@@ -106,7 +108,7 @@ type settings struct {
 	server                               string  // the real server's program or image; "" for the usual one
 	openDocumentID                       string  // the ID of the walkthrough to open at once
 	openLessonID                         string  // the ID of the lesson to open at once
-	openCourseID                         string  // the course in which to take that lesson; "" for none
+	openCourseID                         string  // the course of that lesson, or the course to open at once
 	playground                           *kit.Exercise
 	watching                             *watch.Options    // what to watch at once; nil for the usual pages
 	practice                             *practiceFlags    // the exercises to open at once; nil for the usual pages
@@ -159,7 +161,7 @@ func addBackendFlags(cmd *cobra.Command, s *settings, at string) {
 	f.StringVar(&s.ports, "ports", at, "ports for the nodes:"+ports.Usage()+"\n")
 }
 
-// acceptLessonArg handles the optional argument, which is the ID of a lesson or a walkthrough.
+// acceptLessonArg handles the optional argument, which is the ID of a lesson, a walkthrough or a course.
 func (s *settings) acceptLessonArg(cmd *cobra.Command, args []string) error {
 	if len(args) != 1 {
 		return noArgs(cmd, args)
@@ -170,12 +172,16 @@ func (s *settings) acceptLessonArg(cmd *cobra.Command, args []string) error {
 	}
 	found, err := headless.MatchLessons(all, args)
 	_, isDocument := walkthrough.Find(args[0])
+	_, isCourse := course.Find(exercises.Courses(), args[0])
 	switch {
 	case err == nil && len(found) == 1:
 		s.openLessonID = found[0].ID
 		return nil
 	case isDocument:
 		s.openDocumentID = args[0]
+		return nil
+	case isCourse:
+		s.openCourseID = args[0]
 		return nil
 	case err == nil:
 		return asUsageError(fmt.Errorf("%s has %d lessons: name one of them, such as %s", args[0], len(found), found[0].ID))

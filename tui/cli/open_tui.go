@@ -216,7 +216,7 @@ func newAppConfigOn(chosen backend, s settings) (app.Config, *session.Registry, 
 	}
 	cfg = app.Config{
 		Lang: lang, Backend: s.backend, ServerVersion: caps.Server,
-		Chapters: exercises.PathFirst(all), Claims: exercises.Items(), Store: learnerStore{store.Store},
+		Chapters: all, Claims: exercises.Items(), Store: learnerStore{store.Store},
 	}
 	cfg.Demo, cfg.ShowStartScreen = play.Demo(), s.openLessonID == "" || s.openCourseID != ""
 	cfg.WhyUnsaved, cfg.Seed = store.whyUnsaved, taskSeed()

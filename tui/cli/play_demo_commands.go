@@ -42,8 +42,8 @@ func playCommand(s *settings) *cobra.Command {
 		Long: "Open a playground: a running topology, and a program that keeps writing to it.\nBreak things, and see how the program is affected.\n\n" +
 			"Press /w to save what you did to a file; redislab play FILE replays it. " +
 			"The default topology is sentinel.\n\n" +
-			"With a COMMAND, your own program runs in the playground instead, and its output goes to a file.\n" + programHelp + "\n\n" +
-			topologyKindsHelp() + topologyFilesHelp,
+			"With a COMMAND, your own program runs in the playground instead, and its output goes to a file.\n" +
+			programHelp + "\n\n" + topologyKindsHelp() + topologyFilesHelp,
 		ValidArgsFunction: completeTopology,
 		Example: "  redislab play\n  redislab play cluster:4,2\n  redislab play sentinel down-after-milliseconds=1500\n  redislab play --backend redis playground-1.txt\n" +
 			"  redislab play cluster -- node worker.js",

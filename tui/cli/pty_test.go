@@ -139,7 +139,7 @@ func (p *terminal) openFirstLesson() {
 	p.t.Helper()
 	p.waitForMatch("Open a playground")
 	p.press("a")
-	p.waitForMatch("First path")
+	p.waitForMatch("lessons done")
 	p.press("\r")
 	p.waitForMatch("Before you begin")
 	p.press("\r")

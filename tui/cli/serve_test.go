@@ -143,7 +143,7 @@ func TestServe(t *testing.T) {
 		s := loginStudent(t, addr, name)
 		s.waitForText("Open a playground")
 		s.press("a")
-		s.waitForText("First path")
+		s.waitForText("lessons done")
 		s.press("\r")
 		s.waitForText("Before you begin")
 		s.press("\r")
@@ -166,7 +166,7 @@ func TestStudentSavesTheSummary(t *testing.T) {
 	testset.All.Only(t)
 	addr, dir := startClass(t)
 	s := loginStudent(t, addr, "anna")
-	for _, c := range [][2]string{{"Open a playground", "a"}, {"First path", "p"}, {"What you saw", "w"}} {
+	for _, c := range [][2]string{{"Open a playground", "a"}, {"lessons done", "p"}, {"What you saw", "w"}} {
 		s.waitForText(c[0])
 		s.press(c[1])
 	}

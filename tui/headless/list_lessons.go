@@ -5,7 +5,6 @@ import (
 	"io"
 	"text/tabwriter"
 
-	"redislab/exercises"
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/tui/internal/jsonout"
@@ -39,7 +38,7 @@ func PrintCurriculum(w io.Writer, chapters []kit.Chapter, l kit.Lang, asJSON boo
 	if asJSON {
 		return PrintJSON(w, listLessons(chapters, l))
 	}
-	for i, ch := range exercises.PathFirst(chapters) {
+	for i, ch := range chapters {
 		if i > 0 {
 			fmt.Fprintln(w)
 		}
@@ -53,7 +52,7 @@ func PrintCurriculum(w io.Writer, chapters []kit.Chapter, l kit.Lang, asJSON boo
 		}
 	}
 	text := "\n"
-	for _, c := range namedCourses()[1:] { // their lessons are listed above, and so is the first path
+	for _, c := range namedCourses() { // their lessons are listed above
 		text += fmt.Sprintf("%s (%s)\n", c.Title.In(l), c.ID)
 	}
 	_, err := io.WriteString(w, text)

@@ -35,9 +35,9 @@ func MatchLessons(chapters []kit.Chapter, words []string) ([]kit.Exercise, error
 	return out, nil
 }
 
-// namedCourses returns the courses that a command line can name, beginning with the first path.
+// namedCourses returns the courses that a command line can name.
 func namedCourses() []course.Course {
-	all := slices.Concat(exercises.Courses(), walkthrough.Documents())
+	all := slices.Concat(walkthrough.Documents(), exercises.Courses())
 	return slices.DeleteFunc(all, func(c course.Course) bool { return c.IsScene }) // a scene has its lesson's ID
 }
 
@@ -103,7 +103,7 @@ func unknownNameError(chapters []kit.Chapter, w string) error {
 		}
 		list = append(list, near{id, cost})
 	}
-	for _, c := range namedCourses()[1:] {
+	for _, c := range namedCourses() {
 		add(c.ID)
 	}
 	for _, ch := range chapters {

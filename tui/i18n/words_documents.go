@@ -6,16 +6,13 @@ var (
 	MenuFiveDocuments = text("Five documents", "五份讲义")
 	MenuDocumentsNote = text("PSYNC, Sentinel, Cluster", "主从复制、哨兵、集群")
 	AboutDocuments    = text(
-		"A walkthrough follows one document about Redis, section by section, on live nodes. "+
-			"Press `b` and then the document's number.",
-		"任选一份 Redis 讲义，在运行中的节点上逐节学习。先按 `b`，再按讲义的编号。")
+		"Five articles about Redis, retold section by section on live nodes. Take them in order: "+
+			"press `b`, and then the document's number.",
+		"五篇关于 Redis 的文章，在运行中的节点上逐节学习。建议按顺序学：先按 `b`，再按讲义的编号。")
 	MenuBesides = text("Also", "其他")
 	MenuClaims  = text("The documents' claims", "讲义中的说法")
 	AboutClaims = text("See which claims of the five documents hold, and open the step that tests each.",
 		"看看五份讲义的说法哪些成立，并打开验证它的那一步。")
-	MenuBuild  = text("Build it yourself", "亲手搭建")
-	AboutBuild = text("A short course on the same ground as the first two documents. Each lesson gets its own nodes.",
-		"一条较短的路线，内容与前两份讲义相同。每一课使用各自的节点。")
 
 	SectionsHeading    = text("Sections", "章节")
 	ClaimsHeading      = text("Claims", "说法")

@@ -32,7 +32,6 @@ var (
 	DemoKeyLabel         = text("demo", "演示")
 	DemoWhatNext         = text("what next?", "接下来")
 	StartScreenTitle     = text("Welcome", "欢迎")
-	FirstPathDone        = text("You have finished the first path. Choose a topic, or press p for your summary.", "你已学完入门路线。可以另选一个主题，或按 p 查看学习总结。")
 	SwitchLanguageHint   = text("To switch the language, press L.", "切换语言请按 L。")
 	OpenClaimsHint       = text("To check claims about Redis, press c.", "核对讲义中的说法请按 c。")
 	SearchKeyLabel       = text("search", "搜索")

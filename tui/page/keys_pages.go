@@ -18,7 +18,7 @@ func StartKeys() KeyMap {
 	}
 }
 
-// RecapKeys are the keys of the page at the end of the path.
+// RecapKeys are the keys of the page at the end of a course.
 func RecapKeys() KeyMap {
 	scroll := i18n.ScrollKeys.In
 	part := i18n.RecapSwitchTab.In

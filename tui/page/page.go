@@ -152,7 +152,7 @@ type Open string
 // The pages that open without an argument.
 const (
 	OpenStartScreen Open = "start"
-	OpenRecap       Open = "recap"    // the summary of the first path
+	OpenRecap       Open = "recap"    // the summary of the class's plan, or of all lessons begun
 	OpenHandout     Open = "handout"  // the list of the documents' claims
 	OpenExampleTest Open = "example"  // how to test your own service
 	OpenWatch       Open = "watch"    // follows the user's own nodes
@@ -173,8 +173,8 @@ type (
 	}
 	// OpenPlayground opens the playground of a topology, which is given as for lab.ParseTopology.
 	OpenPlayground struct{ Topology string }
-	// OpenLessonList closes the start screen and shows the list of lessons.
-	OpenLessonList struct{}
+	// OpenLessonList closes all other pages, and lists the library or the challenges.
+	OpenLessonList struct{ Challenges bool }
 	// OpenDocument opens the list of a document's sections.
 	OpenDocument struct{ ID string }
 	// OpenSection begins or continues a section of a document.

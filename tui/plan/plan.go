@@ -12,7 +12,6 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/exercises"
 	"redislab/exercises/kit"
 	"redislab/lab/say"
 	"redislab/lab/textfile"
@@ -116,14 +115,14 @@ func (p *Plan) Set(setting, value, where string) (err error) {
 // Course is the lessons as a student's program gets them.
 type Course struct {
 	Listed, Hidden []kit.Chapter
-	HasClassPlan   bool   // the plan takes the place of the first path
+	HasClassPlan   bool   // the first listed chapter is the plan
 	FirstLessonID  string // the ID of a lesson, Demo, or ""
 }
 
 // BuildCourse applies the plan to all chapters, of which the last own are the teacher's. These come first, unless the plan gives them a place.
 func (p Plan) BuildCourse(all []kit.Chapter, own int) (c Course, err error) {
 	builtIn, owned := all[:len(all)-own], all[len(all)-own:]
-	c.Listed = slices.Concat(owned, exercises.PathFirst(builtIn))
+	c.Listed = slices.Concat(owned, builtIn)
 	if c.HasClassPlan = len(p.Lessons) > 0; c.HasClassPlan {
 		first, err := p.plannedChapter(all, owned)
 		if err != nil {
@@ -156,7 +155,8 @@ func (p Plan) BuildCourse(all []kit.Chapter, own int) (c Course, err error) {
 
 // plannedChapter returns the plan's lessons.
 func (p Plan) plannedChapter(all, owned []kit.Chapter) (kit.Chapter, error) {
-	ch := kit.Chapter{ID: exercises.PathID, Title: kit.T(cmp.Or(p.Title, "Today's lessons"), cmp.Or(p.Title, "今天的课程"))}
+	title := kit.T(cmp.Or(p.Title, "Today's lessons"), cmp.Or(p.Title, "今天的课程"))
+	ch := kit.Chapter{ID: "plan", Title: title}
 	for _, name := range p.Lessons {
 		found, err := name.resolve(all)
 		if err != nil {

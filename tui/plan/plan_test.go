@@ -40,10 +40,12 @@ func TestPlans(t *testing.T) {
 		return fmt.Sprintf("%s: %v %v begin=%s %s %s %v", c.Listed[0].Title.En, ids, chapters, c.FirstLessonID, p.Mode, p.Lang, p.LessonDirs)
 	}
 	for _, c := range []struct{ text, want string }{
-		{"", "Mine: [course/one course/two] [first-path play single"},
+		{"", "Mine: [course/one course/two] [play single"},
 		{"sentinel/failover\nreplication/backup\nsentinel/failover", "[course/one course/two sentinel/failover replication/backup] [play]"},
 		{"title Lab #3 # of 5\nsentinel/failover\ncourse/two\nothers yes", "Lab #3: [sentinel/failover course/two] [course play single"},
 		{"\ufeffMode：ｄｏ\r\nlanguage\u3000zh\r\n# a note\r\nbegin = two\r\n", "begin=course/two do zh"},
+		{"first-path", "course/two single/first-node replication/first-write "},
+		{"build-it-yourself", "course/two replication/start-all replication/read-only "},
 		{`folder ".\course"`, filepath.Join(dir, "course")},
 		{"folder my lessons", filepath.Join(dir, "my lessons")},
 		{"\nsentinel/failovr", `plan.txt:2: unknown lesson "sentinel/failovr"; did you mean sentinel/failover`},

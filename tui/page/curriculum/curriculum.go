@@ -1,4 +1,5 @@
-// Package curriculum is the page that lists the lessons by chapter, with the learner's progress.
+// Package curriculum is the page that lists the lessons by chapter, with the learner's progress. It shows either the
+// library or the challenges, and its search covers both. In a class with a plan, it shows all that the teacher lists.
 //
 //	m := curriculum.New(common, chapters, store)
 //	cmd := m.HandleKey(key)    // enter returns page.OpenLesson
@@ -10,7 +11,6 @@ import (
 	"github.com/charmbracelet/bubbles/progress"
 	tea "github.com/charmbracelet/bubbletea"
 
-	"redislab/exercises"
 	"redislab/exercises/course"
 	"redislab/exercises/kit"
 	"redislab/tui/i18n"
@@ -44,7 +44,8 @@ type Model struct {
 
 	common              *page.Common
 	keys                page.KeyMap
-	chapters            []kit.Chapter
+	shelves             shelves
+	showsChallenges     bool
 	progress            Progress
 	progressBar         progress.Model
 	lessons             page.List[row]
@@ -57,7 +58,7 @@ type Model struct {
 
 // New returns the page. missing says why a lesson cannot run here, or "" if it can.
 func New(c *page.Common, chapters []kit.Chapter, p Progress, missing func(kit.Exercise) string) *Model {
-	m := &Model{common: c, keys: page.CurriculumKeys(), chapters: chapters, progress: p}
+	m := &Model{common: c, keys: page.CurriculumKeys(), shelves: shelve(chapters, c.HasClassPlan), progress: p}
 	m.progressBar, m.missingCapabilities = newProgressBar(), missing
 	if c.HasClassPlan {
 		m.keys = m.keys.Without(page.ShowStart)
@@ -73,33 +74,36 @@ func (m *Model) Traits() page.Traits {
 	}
 }
 
-// Chapters returns the chapters of the list.
-func (m Model) Chapters() []kit.Chapter { return m.chapters }
+// Show lists the challenges or the library, with the cursor as after SelectNext.
+func (m *Model) Show(challenges bool, last string) {
+	m.showsChallenges = challenges
+	m.EndSearch()
+	m.SelectNext(last)
+}
 
-// Select puts the cursor on a lesson.
+// Select puts the cursor on a lesson, and turns to the challenges or the library if the lesson is there.
 func (m *Model) Select(id string) {
-	for i, r := range m.lessons.Rows {
-		if r.lesson != nil && r.lesson.ID == id {
-			m.lessons.Cursor = i
-		}
+	if hasLesson(id, m.Listed()...) {
+		m.showsChallenges = hasLesson(id, m.shelves.challenges...)
+		m.filter()
+		m.moveCursorTo(id)
 	}
 }
 
-// SelectNext puts the cursor on the lesson to continue with: the last one taken or, if that is finished, the one after it. If
-// last is no lesson of the list, it chooses the first unfinished lesson. After a finished lesson of the path it chooses an unfinished
-// one if the path has any, so that a learner finds the lessons that a new version has added.
+// moveCursorTo reports whether a row has the lesson, and puts the cursor there.
+func (m *Model) moveCursorTo(id string) bool {
+	i := slices.IndexFunc(m.lessons.Rows, func(r row) bool { return r.lesson != nil && r.lesson.ID == id })
+	if i >= 0 {
+		m.lessons.Cursor = i
+	}
+	return i >= 0
+}
+
+// SelectNext puts the cursor on the lesson to continue with after the last one taken. If no row has that lesson, it
+// chooses the first unfinished one.
 func (m *Model) SelectNext(last string) {
-	c := m.CourseOf(last)
-	following, _ := c.Next(last, m, nil)
-	next := following.ID
-	if c.SkipsFinished && (next == "" || m.Finished(next)) && !m.PathDone() {
-		next = m.NextOnPath()
-	}
-	if m.Finished(last) && next != "" {
-		last = next
-	}
-	m.lessons.Cursor = -1
-	if m.Select(last); m.lessons.Cursor >= 0 {
+	next, _ := m.NextIn(m.CourseOf(last), last)
+	if m.moveCursorTo(next.ID) {
 		return
 	}
 	m.lessons.SelectFirst()
@@ -109,14 +113,6 @@ func (m *Model) SelectNext(last string) {
 			return
 		}
 	}
-}
-
-// PathLessons returns the lessons of the first path, or of the class's plan that stands in its place.
-func (m Model) PathLessons() []kit.Exercise {
-	if i := slices.IndexFunc(m.chapters, func(ch kit.Chapter) bool { return ch.ID == exercises.PathID }); i >= 0 {
-		return m.chapters[i].Lessons
-	}
-	return exercises.Path().Lessons
 }
 
 // Finished reports whether a lesson was finished in any mode.
@@ -147,25 +143,32 @@ func (m Model) HasPassed(lesson, step string) bool {
 // IsLeft reports whether a lesson is unfinished and can run here.
 func (m Model) IsLeft(ex kit.Exercise) bool { return !m.Finished(ex.ID) && m.CanRun(ex) }
 
-// NextOnPath returns the ID of the first path's next lesson that can run here, or of its first one if all are finished.
-func (m Model) NextOnPath() string {
-	lessons := m.PathLessons()
-	return lessons[max(0, slices.IndexFunc(lessons, m.IsLeft))].ID
+// IsBegun reports whether the learner has passed a step of a lesson, or finished it.
+func (m Model) IsBegun(ex kit.Exercise) bool { return m.Finished(ex.ID) || m.countPassed(ex) > 0 }
+
+// NextIn returns the first lesson that is left in a course, from the last one taken on. A course that skips finished
+// lessons then returns to its earlier ones.
+func (m Model) NextIn(c course.Course, last string) (next kit.Exercise, ok bool) {
+	lessons := c.Lessons()
+	from := max(0, slices.IndexFunc(lessons, func(ex kit.Exercise) bool { return ex.ID == last }))
+	candidates := lessons[from:]
+	if c.SkipsFinished {
+		candidates = slices.Concat(candidates, lessons[:from])
+	}
+	i := slices.IndexFunc(candidates, m.IsLeft)
+	if i < 0 {
+		return next, false
+	}
+	return candidates[i], true
 }
 
-// PathDone reports whether all lessons of the first path are finished that can run here.
-func (m Model) PathDone() bool { return !slices.ContainsFunc(m.PathLessons(), m.IsLeft) }
-
-// CourseOf returns the course in which the list takes a lesson: the first path, the class's plan, or all chapters.
-func (m Model) CourseOf(lessonID string) course.Course {
-	switch path := m.PathLessons(); {
-	case !slices.ContainsFunc(path, func(ex kit.Exercise) bool { return ex.ID == lessonID }):
-		return course.Of(page.LessonsOf(m.chapters...)...)
-	case m.common.HasClassPlan:
-		return course.Of(path...)
+// SummaryLessons returns the lessons of the class's plan or, without a plan, all that the learner has begun.
+func (m Model) SummaryLessons() []kit.Exercise {
+	if m.common.HasClassPlan {
+		return m.shelves.plan.Lessons
 	}
-	first, _ := course.Find(exercises.Courses(), exercises.PathID)
-	return first
+	isLeftOut := func(ex kit.Exercise) bool { return ex.Free || !m.IsBegun(ex) }
+	return slices.DeleteFunc(page.LessonsOf(m.shelves.all...), isLeftOut)
 }
 
 // ResumeStepIndex returns the index of the step at which a lesson continues: the first that was not passed. Steps passed in the current

@@ -2,6 +2,7 @@ package curriculum_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -9,6 +10,8 @@ import (
 
 	"redislab/exercises"
 	"redislab/exercises/kit"
+	"redislab/exercises/play"
+	"redislab/exercises/walkthrough"
 	"redislab/lab"
 	"redislab/tui/golden"
 	"redislab/tui/i18n"
@@ -140,7 +143,7 @@ func TestCurriculumScreens(t *testing.T) {
 
 // The real list, for a learner who has taken a lesson and some challenges.
 func TestRecordScreens(t *testing.T) {
-	all := exercises.PathFirst(exercises.Chapters())
+	all := exercises.Chapters()
 	lesson := all[0].Lessons[0]
 	challenge := all[len(all)-1].Lessons[0]
 	for _, size := range [][2]int{{80, 24}, {100, 32}, {160, 45}} {
@@ -268,29 +271,41 @@ func TestLearnersRecordIsShown(t *testing.T) {
 	}
 }
 
-// Enter leads through the first path. At its end, learners choose themselves.
-func TestFirstPath(t *testing.T) {
-	all := exercises.PathFirst(exercises.Chapters())
-	_, c, l := newCurriculumOf(all, 80, 24, kit.En)
-	m := curriculum.New(c, all, l, func(kit.Exercise) string { return "" }) // every lesson can run
-	path := all[0].Lessons
-	for i, ex := range path {
-		if got := m.NextOnPath(); got != ex.ID || m.PathDone() {
-			t.Fatalf("the lesson %d of the path is %s, want %s", i+1, got, ex.ID)
-		}
-		l.finished[ex.ID+" do"] = true
-		want := ""
-		if i+1 < len(path) {
-			want = path[i+1].ID
-		}
-		if got := lessonAfter(m, ex.ID); got != want {
-			t.Errorf("after %s comes %q, want %q", ex.ID, got, want)
+// rowsOf returns the IDs of the lessons that the page lists.
+func rowsOf(m *curriculum.Model) (ids []string) {
+	for m, _ = pressInCurriculum(m, "g"); !slices.Contains(ids, m.Selected().ID); m, _ = pressInCurriculum(m, "down") {
+		ids = append(ids, m.Selected().ID)
+	}
+	return ids
+}
+
+func TestEachLessonIsOfferedOnce(t *testing.T) {
+	m, _, _ := newCurriculumOf(append(exercises.Chapters(), play.Chapter()), 80, 24, kit.En)
+	got := append(rowsOf(m), exercises.TourID)
+	m.Show(true, "")
+	got = append(got, rowsOf(m)...)
+	for _, d := range walkthrough.Routes() {
+		for _, ex := range d.Lessons() {
+			got = append(got, ex.ID)
 		}
 	}
-	if !m.PathDone() {
-		t.Error("the path has no end")
+	var want []string
+	for _, ex := range exercises.All() {
+		want = append(want, ex.ID)
 	}
-	if m.SelectNext(path[len(path)-1].ID); m.Selected().ID == path[0].ID {
-		t.Errorf("it begins again with %s, want other than path[0].ID", m.Selected().ID)
+	slices.Sort(got)
+	slices.Sort(want)
+	if !slices.Equal(got, want) {
+		t.Errorf("the tour, the documents, the challenges and the library have\n%q, want\n%q", got, want)
+	}
+}
+
+func TestSearchCoversLibraryAndChallenges(t *testing.T) {
+	m, _, _ := newCurriculumOf(exercises.Chapters(), 80, 24, kit.En)
+	for id, fromChallenges := range map[string]bool{"trouble/no-quorum": false, "single/password": true} {
+		m.Show(fromChallenges, "")
+		if _, got := pressInCurriculum(m, "/", id, "enter"); got != (page.OpenLesson{ID: id}) {
+			t.Errorf("the search for %s opens %#v", id, got)
+		}
 	}
 }

@@ -18,7 +18,11 @@ func (m *Model) EndSearch() {
 // filter lists the lessons whose texts match the search, below their chapters. If there are none, it lists those that come closest. The cursor
 // stays on its lesson if that is still listed.
 func (m *Model) filter() {
-	selected, all := m.Selected(), page.LessonsOf(m.chapters...)
+	chapters := m.shown()
+	if m.search.Text != "" {
+		chapters = m.Listed()
+	}
+	selected, all := m.Selected(), page.LessonsOf(chapters...)
 	matches := func(ex kit.Exercise) bool { return m.search.Matches(searchableTexts(ex)...) }
 	if !slices.ContainsFunc(all, matches) {
 		ids := m.lessonsOfMatchingSections()
@@ -34,8 +38,8 @@ func (m *Model) filter() {
 		}
 	}
 	m.lessons.Rows = nil
-	for i := range m.chapters {
-		ch, heading := &m.chapters[i], false
+	for i := range chapters {
+		ch, heading := &chapters[i], false
 		for j := range ch.Lessons {
 			ex := &ch.Lessons[j]
 			if !matches(*ex) {
@@ -49,7 +53,7 @@ func (m *Model) filter() {
 	}
 	m.lessons.SelectFirst()
 	if selected != nil {
-		m.Select(selected.ID)
+		m.moveCursorTo(selected.ID)
 	}
 }
 

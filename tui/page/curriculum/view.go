@@ -32,15 +32,27 @@ func (m Model) View() string {
 	return c.Screen(lines)
 }
 
+func (m Model) title() string {
+	switch lang := m.common.Lang; {
+	case m.common.HasClassPlan:
+		return i18n.CurriculumTitle.In(lang)
+	case m.showsChallenges:
+		return i18n.MenuChallenges.In(lang)
+	default:
+		return i18n.MenuLibrary.In(lang)
+	}
+}
+
 func (m Model) header() string {
 	c := m.common
-	lessons := slices.DeleteFunc(page.LessonsOf(m.chapters...), func(ex kit.Exercise) bool { return ex.Free })
+	lessons := slices.DeleteFunc(page.LessonsOf(m.shown()...), func(ex kit.Exercise) bool { return ex.Free })
 	done, all := m.CountFinished(lessons), len(lessons)
 	mode := i18n.ModeKeyLabel.In(c.Lang) + i18n.Colon.In(c.Lang) + c.NameOfMode(c.Mode)
-	if c.MustAskMode {
+	if c.MustAskMode || m.showsChallenges { // challenges are the same in every mode
 		mode = ""
 	}
-	return c.Header([]string{i18n.CurriculumTitle.In(c.Lang)}, fmt.Sprintf(i18n.LessonsDone.For(all).In(c.Lang), done, all), mode, c.BackendLabel(), i18n.LangName.In(c.Lang))
+	count := fmt.Sprintf(i18n.LessonsDone.For(all).In(c.Lang), done, all)
+	return c.Header([]string{m.title()}, count, mode, c.BackendLabel(), i18n.LangName.In(c.Lang))
 }
 
 func (m Model) statusLine() string {
@@ -72,7 +84,8 @@ func (m Model) footer() string {
 		first = m.keys.FooterHint(lang, page.ShowDemo, "")
 	}
 	second, later := m.keys.FooterHint(lang, page.Search, ""), m.keys.FooterHint(lang, page.ShowRecap, "")
-	if m.PathDone() { // a narrow screen has room for only one of them
+	isPlanDone := c.HasClassPlan && !slices.ContainsFunc(m.shelves.plan.Lessons, m.IsLeft)
+	if isPlanDone { // a narrow screen has room for only one of them
 		second, later = later, second
 	}
 	return c.Footer(
@@ -92,7 +105,7 @@ func (m Model) footer() string {
 
 // drawList draws the list of lessons in a frame, scrolled so that the rows around the cursor are visible.
 func (m Model) drawList(width, height int) []string {
-	box := widget.Box{Title: i18n.CurriculumTitle.In(m.common.Lang), Width: width, Height: height, Focused: true}
+	box := widget.Box{Title: m.title(), Width: width, Height: height, Focused: true}
 	if m.showsClosestMatches && m.Selected() != nil {
 		box.Title = i18n.ClosestMatches.In(m.common.Lang)
 	}
@@ -230,9 +243,9 @@ func (m Model) factLines(ex kit.Exercise, width int) []string {
 // lessonTitles returns the titles of lessons, because the list never shows their IDs.
 func (m Model) lessonTitles(ids []string) []string {
 	var out []string
-	for _, r := range m.lessons.Rows {
-		if r.lesson != nil && slices.Contains(ids, r.lesson.ID) {
-			out = append(out, "“"+r.lesson.Title.In(m.common.Lang)+"”")
+	for _, ex := range page.LessonsOf(m.shelves.all...) {
+		if slices.Contains(ids, ex.ID) {
+			out = append(out, "“"+ex.Title.In(m.common.Lang)+"”")
 		}
 	}
 	return out

@@ -22,7 +22,7 @@ type Learner interface {
 // Source is what the page is built from.
 type Source struct {
 	Learner
-	Path     []kit.Exercise // the first path, the plan of a class, the tour, or the lessons of a document
+	Path     []kit.Exercise // the lessons to sum up, such as a course's
 	Chapters []kit.Chapter  // all lessons that the page may suggest
 	Attempts func(lesson string) []state.Attempt
 	Onward   *Onward // nil if the page only leads back
@@ -163,8 +163,9 @@ func (c Source) relatedLessons(l lessonProgress, curriculum []kit.Exercise) (all
 	for _, ch := range c.Chapters {
 		for _, ex := range ch.Lessons {
 			ready := !slices.ContainsFunc(ex.After, func(id string) bool { return id != l.ID && !c.Finished(id) })
+			isOnPath := slices.ContainsFunc(c.Path, func(on kit.Exercise) bool { return on.ID == ex.ID })
 			switch {
-			case ch.ID == exercises.PathID || ex.Free || c.Finished(ex.ID) || !c.CanRun(ex):
+			case isOnPath || ex.Free || c.Finished(ex.ID) || !c.CanRun(ex):
 			case ready && slices.Contains(ex.After, l.ID):
 				all = append(all, suggestion{ex, buildsOn, l})
 			case slices.Contains(before, ex.ID):

@@ -1,6 +1,6 @@
-// Package recap is the summary at the end of the first path, the tour or a document. It has four parts: what the
-// learner saw, the wrong predictions with their answers, the commands to run first in an incident, and the lessons to
-// take next. It is built from the stored records alone.
+// Package recap is the summary at the end of the tour, a document or another course. It has four parts: what the
+// learner saw, the wrong predictions with their answers, the commands to run first in an incident, and lessons that
+// go deeper. It is built from the stored records alone.
 //
 //	m := recap.New(common, recap.Source{Learner: learner, Path: path, Attempts: store.Attempts}, save)
 //	cmd := m.HandleKey(key) // w saves the page as Markdown, a asks the missed questions again

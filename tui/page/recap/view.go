@@ -70,7 +70,7 @@ func (m *Model) onwardLine() string {
 		return t.Target(t.Key.Render(key)+" "+t.Bold.Render(label), widget.Press(key))
 	}
 	next := fmt.Sprintf(i18n.RecapNext.In(lang), m.onward.NextTitle.In(lang))
-	line := " " + offer(playgroundKey, i18n.RecapPlayground.In(lang)) + t.Faint.Render(" · ") + offer(nextKey, next)
+	line := " " + offer(nextKey, next) + t.Faint.Render(" · ") + offer(playgroundKey, i18n.RecapPlayground.In(lang))
 	return widget.Truncate(line, min(m.common.Width, maxWidth))
 }
 

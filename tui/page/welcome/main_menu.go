@@ -2,6 +2,7 @@ package welcome
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"redislab/exercises"
@@ -12,14 +13,17 @@ import (
 	"redislab/tui/page"
 )
 
-// mainMenus returns the menus that a learner sees first. Enter opens the first entry.
+// mainMenus returns the menus that a learner sees first. The left one has the way's stages in their order.
 func (m *StartScreen) mainMenus() [2]menu {
 	lang := m.common.Lang
 	var learn []menuEntry
 	if resume, ok := m.resumeEntry(); ok {
 		learn = append(learn, resume)
 	}
-	learn = append(learn, m.tourEntry(), m.documentsEntry())
+	tour := m.tourEntry()
+	documents, done := m.documentsEntry()
+	tour.isBehind = tour.isBehind || done > 0
+	learn = append(learn, tour, documents, m.challengesEntry())
 	if m.common.CanPractice {
 		learn = append(learn, menuEntry{
 			key: "g", label: i18n.MenuPractice.In(lang), note: i18n.MenuPracticeNote.In(lang),
@@ -39,7 +43,7 @@ func (m *StartScreen) mainMenus() [2]menu {
 // resumeEntry returns the entry "Continue". ok is false if there is no walkthrough or lesson to continue.
 func (m *StartScreen) resumeEntry() (e menuEntry, ok bool) {
 	lang := m.common.Lang
-	walk, ex := m.ResumeWalk, m.ResumeLesson
+	walk, ex, c := m.ResumeWalk, m.ResumeLesson.Lesson, m.ResumeLesson.Course
 	e = menuEntry{key: "c", label: i18n.MenuResume.In(lang)}
 	switch section, _, isOnRoute := walk.SectionOf(walk.Step); {
 	case isOnRoute:
@@ -48,10 +52,11 @@ func (m *StartScreen) resumeEntry() (e menuEntry, ok bool) {
 		// A diagram would be wrong: the learner's nodes no longer have the planned roles.
 		e.preview = m.sectionsPreview(walk.Course, walk.Course.IndexOf(section.Number))
 		e.msg = page.ContinueWalk{}
-	case ex != nil:
+	case ex.ID != "":
+		e.note = c.Title.In(lang)
 		e.description = fmt.Sprintf(i18n.AboutResume.In(lang), ex.Title.In(lang))
 		e.preview = m.topologyPreview(ex.Topology())
-		e.msg = page.OpenLesson{ID: ex.ID}
+		e.msg = page.OpenLesson{ID: ex.ID, CourseID: c.ID}
 	default:
 		return menuEntry{}, false
 	}
@@ -62,7 +67,33 @@ func (m *StartScreen) tourEntry() menuEntry {
 	e := m.tourStepEntry("s", i18n.MenuTour, i18n.AboutTour, "")
 	e.note = i18n.MenuTourNote.In(m.common.Lang)
 	if m.learner.Finished(exercises.TourID) {
-		e.label += " ✓"
+		e.note, e.isBehind = "✓", true
+	}
+	return e
+}
+
+func (m *StartScreen) challengesEntry() menuEntry {
+	lang, lessons, next := m.common.Lang, m.learner.Challenges(), ""
+	if i := slices.IndexFunc(lessons, m.learner.IsLeft); i >= 0 {
+		next = lessons[i].ID
+	}
+	e := withProgress(menuEntry{
+		key: "x", label: i18n.MenuChallenges.In(lang), note: i18n.MenuChallengesNote.In(lang),
+		description: i18n.AboutChallenges.In(lang), msg: page.OpenLessonList{Challenges: true},
+		preview: func(w, h int) []string { return m.lessonList(lessons, next, w, h) },
+	}, m.learner.CountFinished(lessons), len(lessons))
+	e.isBehind = next == "" // the others may not run here
+	return e
+}
+
+// withProgress replaces the note of an entry whose parts the learner has begun to finish.
+func withProgress(e menuEntry, done, all int) menuEntry {
+	switch {
+	case done == 0:
+	case done == all:
+		e.note, e.isBehind = "✓", true
+	default:
+		e.note = fmt.Sprintf("%d/%d", done, all)
 	}
 	return e
 }

@@ -1,7 +1,6 @@
 package welcome
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -32,7 +31,7 @@ func (m *StartScreen) moreList(w, h int) []string {
 func (m *StartScreen) moreMenus() [2]menu {
 	lang := m.common.Lang
 	demo := m.demoEntry()
-	more := []menuEntry{demo, m.pathEntry(), m.allLessonsEntry()}
+	more := []menuEntry{m.libraryEntry(), demo}
 	if m.common.CanWatch {
 		more = append(more, menuEntry{
 			key: "f", label: i18n.MenuFollowTutorial.In(lang), note: i18n.MenuOwnShellNote.In(lang),
@@ -67,31 +66,10 @@ func (m *StartScreen) demoEntry() menuEntry {
 	return e
 }
 
-// pathEntry returns the entry of the first path or, once that is finished, of its summary.
-func (m *StartScreen) pathEntry() menuEntry {
-	lang, lessons := m.common.Lang, m.learner.PathLessons()
-	next := cmp.Or(m.firstToTake(lessons), lessons[0].ID)
-	e := menuEntry{
-		key: "p", label: i18n.MenuFirstPath.In(lang), note: i18n.MenuFirstPathDuration.In(lang),
-		description: i18n.AboutFirstPath.In(lang), msg: page.OpenLesson{ID: next},
-		preview: func(w, h int) []string { return m.lessonList(lessons, next, w, h) },
-	}
-	done := m.learner.CountFinished(lessons)
-	if done > 0 {
-		e.note = fmt.Sprintf("%d/%d", done, len(lessons))
-	}
-	if m.firstToTake(lessons) == "" {
-		e.label = i18n.RecapTitle.In(lang)
-		e.description = i18n.AboutRecap.In(lang)
-		e.msg = page.OpenRecap
-	}
-	return e
-}
-
-func (m *StartScreen) allLessonsEntry() menuEntry {
-	lang, count := m.common.Lang, len(page.LessonsOf(m.chapters()...))
+func (m *StartScreen) libraryEntry() menuEntry {
+	lang, count := m.common.Lang, len(page.LessonsOf(m.learner.Library()...))
 	return menuEntry{
-		key: "a", label: i18n.MenuAllLessons.In(lang), note: fmt.Sprint(count),
-		description: i18n.AboutAllLessons.In(lang), preview: m.chapterList, msg: page.OpenLessonList{},
+		key: "a", label: i18n.MenuLibrary.In(lang), note: fmt.Sprintf(i18n.MenuLibraryNote.For(count).In(lang), count),
+		description: i18n.AboutLibrary.In(lang), preview: m.chapterList, msg: page.OpenLessonList{},
 	}
 }

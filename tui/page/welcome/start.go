@@ -14,8 +14,8 @@ import (
 // Learner tells the start screen which lessons there are and how far the learner got.
 type Learner interface {
 	course.Learner
-	Chapters() []kit.Chapter
-	PathLessons() []kit.Exercise
+	Library() []kit.Chapter
+	Challenges() []kit.Exercise
 	Finished(id string) bool
 	CountFinished([]kit.Exercise) int
 	IsLeft(kit.Exercise) bool // it is unfinished, and can run here
@@ -24,15 +24,15 @@ type Learner interface {
 // StartScreen is the start screen. It has two menus side by side, and below them a preview of the selected entry.
 type StartScreen struct {
 	page.Idle
-	ResumeLesson *kit.Exercise // the lesson to continue with; nil if there is none
-	ResumeWalk   page.Visit    // where a document goes on instead; the zero value if none does
+	ResumeLesson page.Visit // the lesson to continue with; the zero value if there is none
+	ResumeWalk   page.Visit // where a document goes on instead; the zero value if none does
 
 	common      *page.Common
 	keys        page.KeyMap
 	learner     Learner
 	notice      string // shown until the next key
 	submenu     submenu
-	selectedKey string // the key of the selected entry; "" for the first
+	selectedKey string // the key of the selected entry; "" for the suggested one
 }
 
 // NewStartScreen returns the start screen.
@@ -45,11 +45,8 @@ func (m *StartScreen) Traits() page.Traits {
 	return page.Traits{Notice: &m.notice, StaysOpen: true, Keys: m.keys, HelpTitle: i18n.HelpStartHeading}
 }
 
-// SelectFirst selects the first entry of the menus that are shown.
-func (m *StartScreen) SelectFirst() { m.selectedKey = "" }
-
-// SelectPath selects the first path, in the menu "More".
-func (m *StartScreen) SelectPath() { m.submenu, m.selectedKey = moreMenu, "p" }
+// SelectSuggested selects the entry that the learner should take next, in the menus that are shown.
+func (m *StartScreen) SelectSuggested() { m.selectedKey = "" }
 
 // menuEntry is a line of a menu.
 type menuEntry struct {
@@ -57,6 +54,7 @@ type menuEntry struct {
 	description      string                  // Markdown
 	preview          func(w, h int) []string // may return fewer than h lines
 	msg              tea.Msg                 // sent to the root, unless it is a submenu
+	isBehind         bool                    // the learner is past this entry, so it isn't suggested
 }
 
 type menu struct {
@@ -97,13 +95,15 @@ func (m *StartScreen) shortcut(key string) (e menuEntry, ok bool) {
 	return hidden[side].entries[row], true
 }
 
-// chapters returns the chapters without the playgrounds.
-func (m *StartScreen) chapters() []kit.Chapter {
-	hasNoLessons := func(ch kit.Chapter) bool { return len(ch.Lessons) == 0 || ch.Lessons[0].Free }
-	return slices.DeleteFunc(slices.Clone(m.learner.Chapters()), hasNoLessons)
+// selection returns the menu and the row of the selected entry.
+func (m *StartScreen) selection(menus [2]menu) (side, row int) {
+	if side, row, ok := findEntry(menus, m.selectedKey); ok {
+		return side, row
+	}
+	return 0, max(0, slices.IndexFunc(menus[0].entries, func(e menuEntry) bool { return !e.isBehind }))
 }
 
-// findEntry returns the menu and the row of the entry with a key. If there is none, it returns the first entry's.
+// findEntry returns the menu and the row of the entry with a key.
 func findEntry(menus [2]menu, key string) (side, row int, ok bool) {
 	for side, menu := range menus {
 		if row := slices.IndexFunc(menu.entries, func(e menuEntry) bool { return e.key == key }); row >= 0 {
@@ -124,7 +124,7 @@ func (m *StartScreen) HandleKey(key tea.KeyMsg) tea.Cmd {
 	if e, ok := m.shortcut(key.String()); ok {
 		return m.openEntry(e)
 	}
-	side, row, _ := findEntry(menus, m.selectedKey)
+	side, row := m.selection(menus)
 	switch back := action == page.GoBack || action == page.QuitProgram; {
 	case back && m.submenu != mainMenu:
 		m.submenu, m.selectedKey = mainMenu, string(m.submenu)

@@ -59,7 +59,7 @@ func (m *StartScreen) View() string {
 	if c.IsWide() {
 		w = min(c.Width-8, maxWidth)
 	}
-	side, row, _ := findEntry(menus, m.selectedKey)
+	side, row := m.selection(menus)
 	rows := max(len(menus[0].entries), len(menus[1].entries))
 	selected := [2]int{-1, -1}
 	selected[side] = row
@@ -188,7 +188,7 @@ func (m *StartScreen) marked(title string, isDone, isNext bool) string {
 
 func (m *StartScreen) chapterList(w, h int) []string {
 	var lines []string
-	for _, ch := range m.chapters() {
+	for _, ch := range m.learner.Library() {
 		done := fmt.Sprintf("%2d/%-2d ", m.learner.CountFinished(ch.Lessons), len(ch.Lessons))
 		lines = append(lines, m.common.Theme.Faint.Render(done)+ch.Title.In(m.common.Lang))
 	}

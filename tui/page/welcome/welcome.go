@@ -1,5 +1,6 @@
-// Package welcome is the start screen, which offers the tour, the documents, the exercises and four playgrounds.
-// It also provides the card that asks once how the learner wants to take lessons.
+// Package welcome is the start screen, which leads one way: the tour, the documents, the challenges and the exercises.
+// Beside that way are four playgrounds, and the library of all other lessons.
+// The package also provides the card that asks once how the learner wants to take lessons.
 //
 //	m := welcome.NewStartScreen(common, learner)
 //	cmd := m.HandleKey(key) // enter returns page.OpenDemo, page.OpenLesson, page.OpenPlayground …

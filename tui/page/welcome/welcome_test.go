@@ -12,6 +12,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises"
+	"redislab/exercises/course"
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
 	"redislab/tui/golden"
@@ -29,8 +30,8 @@ func newWelcome(lang kit.Lang, w, h int) (*welcome.StartScreen, *page.Common) {
 // smallCourse is a small curriculum, so that screens don't change with the lessons.
 type smallCourse struct{}
 
-func (f smallCourse) Chapters() []kit.Chapter {
-	return []kit.Chapter{{Title: kit.T("A single node", "单节点"), Lessons: f.PathLessons()}}
+func (f smallCourse) Library() []kit.Chapter {
+	return []kit.Chapter{{Title: kit.T("A single node", "单节点"), Lessons: f.Challenges()}}
 }
 func (smallCourse) Finished(id string) bool         { return id == "first" }
 func (smallCourse) CanRun(ex kit.Exercise) bool     { return ex.ID != "cluster/settings" }
@@ -39,7 +40,7 @@ func (f smallCourse) IsLeft(ex kit.Exercise) bool   { return !f.Finished(ex.ID) 
 func (f smallCourse) CountFinished(lessons []kit.Exercise) int {
 	return len(slices.DeleteFunc(slices.Clone(lessons), func(ex kit.Exercise) bool { return !f.Finished(ex.ID) }))
 }
-func (smallCourse) PathLessons() []kit.Exercise {
+func (smallCourse) Challenges() []kit.Exercise {
 	return []kit.Exercise{{ID: "first", Title: kit.T("One node", "一个节点")}, {ID: "second", Title: kit.T("Two keys", "两个键")}}
 }
 
@@ -60,7 +61,7 @@ func pressInWelcome(m page.Page, keys ...string) (sent tea.Msg) {
 }
 
 func TestWelcomeScreens(t *testing.T) {
-	screens := map[string]string{"start": "", "documents": "down", "path": "m down", "build": "b"}
+	screens := map[string]string{"start": "", "documents": "down", "more": "m", "list": "b"}
 	for _, size := range [][2]int{{80, 24}, {120, 40}, {200, 50}} {
 		for _, lang := range kit.Langs() {
 			_, c := newWelcome(lang, size[0], size[1])
@@ -80,13 +81,14 @@ func TestMenusFit(t *testing.T) {
 	for _, lang := range kit.Langs() {
 		for _, keys := range []string{"", "m", "b"} {
 			m, c := newWelcome(lang, 80, 24)
-			c.Theme.ASCII, m.ResumeLesson = true, &exercises.Path().Lessons[0]
+			build, _ := course.Find(exercises.Courses(), exercises.BuildPathID)
+			c.Theme.ASCII, m.ResumeLesson = true, page.Visit{Course: build, Lesson: build.Lessons()[0]}
 			pressInWelcome(m, strings.Fields(keys)...)
 			for range 12 {
 				const notice = "progress is not saved"
 				*m.Traits().Notice = notice
 				view := m.View()
-				menus := strings.Join(strings.Split(view, "\n")[:10], "\n")
+				menus := strings.Join(strings.Split(view, "\n")[:11], "\n")
 				if strings.ContainsAny(menus, "…▀▄") || !strings.Contains(view, notice) {
 					t.Errorf("%s: a label or the notice is cut, or a sign has no ASCII form:\n%s", lang, view)
 				}
@@ -105,14 +107,15 @@ func TestMenuEntriesOpenPages(t *testing.T) {
 		"enter":         tourAt(""),
 		"d":             page.OpenDemo{},
 		"d enter":       tourAt(""),
-		"m enter":       page.OpenDemo{},
+		"m enter":       page.OpenLessonList{},
 		"g":             page.OpenPractice,
 		"f":             page.OpenWatch,
 		"m b 2":         page.OpenDocument{ID: "document-2"},
 		"b 6":           nil,
 		"t":             page.OpenExampleTest,
-		"p":             page.OpenLesson{ID: "second"},
-		"m down enter":  page.OpenLesson{ID: "second"},
+		"p":             nil,
+		"x":             page.OpenLessonList{Challenges: true},
+		"m down enter":  page.OpenDemo{},
 		"a":             page.OpenLessonList{},
 		"1":             page.OpenPlayground{Topology: "single"},
 		"tab enter":     page.OpenPlayground{Topology: "single"},
@@ -123,7 +126,7 @@ func TestMenuEntriesOpenPages(t *testing.T) {
 		"5":             page.OpenPlayground{Topology: play.WithShortTimeout("sentinel") + " zones=3"},
 		"6":             page.OpenPlayground{Topology: play.WithShortTimeout("sentinel") + " ips=changing"},
 		"b enter":       page.OpenDocument{ID: "document-1"},
-		"b b":           page.OpenLesson{ID: "replication/start-all", CourseID: exercises.BuildPathID},
+		"b b":           nil,
 		"b 3":           page.OpenDocument{ID: "document-3"},
 		"b esc enter c": page.OpenHandout,
 		"m h":           tourAt("tags"),
