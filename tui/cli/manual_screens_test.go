@@ -17,21 +17,32 @@ import (
 	"redislab/node/testset"
 	"redislab/tui/app"
 	"redislab/tui/golden"
+	"redislab/tui/i18n"
 	"redislab/tui/page/follow"
 )
 
 // These tests keep the manual's screens current. If one fails, copy the lines that have changed from its message to the page.
 
-func TestManualShowsStartScreen(t *testing.T) {
-	cfg, _, err := newAppConfig(settings{backend: "inproc", ports: "free", lang: "en", stateDir: t.TempDir()})
-	if err != nil {
-		t.Fatal(err)
+// forEachGuide runs a test for the guide in each language.
+func forEachGuide(t *testing.T, test func(t *testing.T, guide string, lang kit.Lang)) {
+	for lang, guide := range map[kit.Lang]string{kit.En: "../README.md", kit.Zh: "../README.zh.md"} {
+		t.Run(string(lang), func(t *testing.T) { test(t, guide, lang) })
 	}
-	cfg.Theme = golden.PlainTheme()
-	cfg.OpenWorkspace = practiceFlags{}.opener
-	cfg.StartWatching = func() follow.Source { return nil } // as in a terminal, where the menu offers to follow a tutorial
-	m, _ := app.New(cfg).Update(tea.WindowSizeMsg{Width: 80, Height: 24})
-	checkManualScreen(t, "../README.md", "start", m.View())
+}
+
+func TestManualShowsStartScreen(t *testing.T) {
+	forEachGuide(t, func(t *testing.T, guide string, lang kit.Lang) {
+		s := settings{backend: "inproc", ports: "free", lang: string(lang), stateDir: t.TempDir()}
+		cfg, _, err := newAppConfig(s)
+		if err != nil {
+			t.Fatal(err)
+		}
+		cfg.Theme = golden.PlainTheme()
+		cfg.OpenWorkspace = practiceFlags{}.opener
+		cfg.StartWatching = func() follow.Source { return nil } // as in a terminal
+		m, _ := app.New(cfg).Update(tea.WindowSizeMsg{Width: 80, Height: 24})
+		checkManualScreen(t, guide, "start", m.View())
+	})
 }
 
 // Package teacher keeps that golden file current.
@@ -52,42 +63,46 @@ func checkManualScreen(t *testing.T, page, name, screen string) {
 	}
 }
 
-// Package lesson keeps that golden file current.
+// Package lesson keeps those golden files current.
 func TestManualShowsFailover(t *testing.T) {
-	screen, err := os.ReadFile("../page/lesson/testdata/sentinel-after-80x24.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
-	checkManualScreen(t, "../README.md", "failover", string(screen))
+	forEachGuide(t, func(t *testing.T, guide string, lang kit.Lang) {
+		name := kit.T("sentinel-after-80x24.txt", "zh-sentinel-after-80x24.txt").In(lang)
+		checkManualScreen(t, guide, "failover", textOf(t, "../page/lesson/testdata/"+name))
+	})
 }
 
 // The diagram is animated, so each line has to appear at some moment of the first step.
 func TestManualShowsTour(t *testing.T) {
 	testset.All.Only(t)
-	followGuide(t, settings{openLessonID: exercises.TourID}, []cue{predict, sendOffer},
-		golden.ManualScreen(t, "../README.md", "tour"))
+	forEachGuide(t, func(t *testing.T, guide string, lang kit.Lang) {
+		cues := []cue{{"] " + i18n.AnswerKeyLabel.In(lang), "2"}, {"[enter] " + i18n.SendKeyLabel.In(lang), "enter"}}
+		s := settings{openLessonID: exercises.TourID, lang: string(lang)}
+		followGuide(t, s, cues, golden.ManualScreen(t, guide, "tour"))
+	})
 }
 
 func TestManualShowsTaskAndItsSolution(t *testing.T) {
 	testset.All.Only(t)
-	const passed = "All checks passed"
-	cues := []cue{
-		{"1 A single node", "enter"}, sendOffer, {passed, "enter"}, sendOffer, {"OK", ""}, sendOffer, {passed, "enter"},
-	}
-	for _, line := range golden.ManualScreen(t, "../README.md", "task") {
-		cues = append(cues, cue{wantText: line})
-	}
-	for _, command := range golden.ManualScreen(t, "../README.md", "solution") {
-		cues = append(cues, cue{"[enter] check", command}, cue{command, "enter"})
-	}
-	followGuide(t, settings{openDocumentID: "document-1"}, cues, []string{"✓ city is still paris"})
+	forEachGuide(t, func(t *testing.T, guide string, lang kit.Lang) {
+		send := cue{"[enter] " + i18n.SendKeyLabel.In(lang), "enter"}
+		goOn := cue{kit.T("All checks passed", "✓ 检查全部通过").In(lang), "enter"}
+		cues := []cue{{"▸ ○ 1 ", "enter"}, send, goOn, send, {"OK", ""}, send, goOn}
+		for _, line := range golden.ManualScreen(t, guide, "task") {
+			cues = append(cues, cue{wantText: line})
+		}
+		for _, command := range golden.ManualScreen(t, guide, "solution") {
+			cues = append(cues, cue{kit.T("[enter] check", "[enter] 检查").In(lang), command}, cue{command, "enter"})
+		}
+		solved := kit.T("✓ city is still paris", "✓ 没有重新写入，city 的值仍是 paris").In(lang)
+		followGuide(t, settings{openDocumentID: "document-1", lang: string(lang)}, cues, []string{solved})
+	})
 }
 
 // followGuide opens a page at 80×24 and follows cues. Each of the lines must then appear on the screen.
 func followGuide(t *testing.T, s settings, cues []cue, lines []string) {
 	inproc.Bubble(t, func(t *testing.T) {
 		sim := backend{name: "sim", open: func(settings) (lab.Backend, error) { return inproc.Sim(), nil }}
-		s.backend, s.ports, s.lang, s.stateDir = "inproc", "7001", "en", t.TempDir()
+		s.backend, s.ports, s.stateDir = "inproc", "7001", t.TempDir()
 		cfg, reg, err := newAppConfigOn(sim, s)
 		if err != nil {
 			t.Fatal(err)
