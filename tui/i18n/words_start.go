@@ -2,33 +2,51 @@ package i18n
 
 // The start screen.
 var (
-	Tagline             = text("Break Redis and watch it recover.", "亲手制造故障，看 Redis 如何恢复。")
-	TaglineSecondLine   = text("Live nodes, all on this machine.", "所有节点都在本机真实运行。")
-	MenuOpenLabel       = text("open", "打开")
-	MenuSwitchLabel     = text("other menu", "切换菜单")
-	StartScreen         = text("start screen", "首页")
-	HelpStartHeading    = text("On the start screen", "在首页")
-	MenuLearnTitle      = text("Learn, in this order", "按顺序学习")
-	MenuResume          = text("Continue", "继续学习")
-	AboutResume         = text("Continue with “%s”.", "继续学习“%s”。")
-	MenuDemo            = text("Watch a failover", "看一次故障转移")
-	MenuDemoDuration    = text("2 min", "2 分钟")
-	AboutDemo           = text("Watch a master die and a replica take over, in slow motion. Then watch acknowledged writes disappear.", "用慢动作看主节点宕机、从节点接替，再看已确认的写入如何丢失。")
+	Tagline           = text("Break Redis and watch it recover.", "亲手制造故障，看 Redis 如何恢复。")
+	TaglineSecondLine = text("Live nodes, all on this machine.", "所有节点都在本机真实运行。")
+	MenuOpenLabel     = text("open", "打开")
+	MenuSwitchLabel   = text("other menu", "切换菜单")
+	StartScreen       = text("start screen", "首页")
+	HelpStartHeading  = text("On the start screen", "在首页")
+	MenuLearnTitle    = text("Learn, in this order", "按顺序学习")
+	MenuResume        = text("Continue", "继续学习")
+	AboutResume       = text("Continue with “%s”.", "继续学习“%s”。")
+	MenuDemo          = text("Watch a failover", "看一次故障转移")
+	MenuDemoDuration  = text("2 min", "2 分钟")
+	AboutDemo         = text(
+		"Watch a master die and a replica take over, in slow motion. Then watch acknowledged writes disappear.",
+		"用慢动作看主节点宕机、从节点接替，再看已确认的写入如何丢失。")
 	MenuTestYourService = text("Test your own service", "测试你自己的服务")
-	AboutYourService    = text("Kill the master under your own code, in a Go test. For Python, Node.js, Java, Ruby or PHP: `redislab drill sentinel -- COMMAND`.", "在 Go 测试里杀死主节点，检验你自己的代码。Python、Node.js、Java、Ruby 或 PHP 请用 `redislab drill sentinel -- COMMAND`。")
-	MenuLaunchTitle     = text("Open a playground", "打开试验场")
-	MenuSingleNode      = text("Single node", "单节点")
-	AboutSingleNode     = text("One node, and a program that writes to it. Kill the node, restart it, and see which writes survive.", "一个节点，加一个不停写入的程序。杀死节点再重启，看看哪些写入还在。")
-	MenuReplicas        = text("Replicas", "主从复制")
-	AboutReplicas       = text("The replicas copy every write. If the master dies, nothing replaces it until you promote a replica.", "从节点复制每一次写入。主节点宕机后不会自动切换，要由你来提升从节点。")
-	MenuSentinels       = text("Sentinels", "哨兵")
-	AboutSentinel       = text("Three sentinels watch the master and promote a replica when it dies. Kill the master, or split the network.", "三个哨兵监控主节点，在它宕机后提升一个从节点。试试杀死主节点，或者制造网络分区。")
-	MenuCluster         = text("Cluster", "集群")
-	MenuZones           = text("Three zones", "三个可用区")
-	AboutZones          = text("Each zone has a node and a sentinel. Kill or isolate a whole zone. Here too, a master counts as down after 5 s.", "每个可用区有一个节点和一个哨兵。试试杀死或隔离整个可用区。主节点同样在 5 秒后被判定下线。")
-	MenuChangingIPs     = text("Changing IPs", "会变的 IP")
-	AboutChangingIPs    = text("A node restarts under a new IP, as a pod does. A replaced master rejoins only if you send it `REPLICAOF`. Here too, a master counts as down after 5 s.", "节点像 Pod 一样，重启后换一个 IP。被取代的主节点要执行 `REPLICAOF` 才能重新加入。主节点同样在 5 秒后被判定下线。")
-	AboutCluster        = text(
+	AboutYourService    = text(
+		"Kill the master under your own code, in a Go test. "+
+			"For Python, Node.js, Java, Ruby or PHP: `redislab drill sentinel -- COMMAND`.",
+		"在 Go 测试里杀死主节点，检验你自己的代码。Python、Node.js、Java、Ruby 或 PHP 请用 `redislab drill sentinel -- COMMAND`。")
+	MenuLaunchTitle = text("Open a playground", "打开试验场")
+	MenuSingleNode  = text("Single node", "单节点")
+	AboutSingleNode = text(
+		"One node, and a program that writes to it. Kill the node, restart it, and see which writes survive.",
+		"一个节点，加一个不停写入的程序。杀死节点再重启，看看哪些写入还在。")
+	MenuReplicas  = text("Replicas", "主从复制")
+	AboutReplicas = text(
+		"The replicas copy every write. If the master dies, nothing replaces it until you promote a replica.",
+		"从节点复制每一次写入。主节点宕机后不会自动切换，要由你来提升从节点。")
+	MenuSentinels = text("Sentinels", "哨兵")
+	AboutSentinel = text(
+		"Three sentinels watch the master and promote a replica when it dies. "+
+			"Kill the master, or split the network.",
+		"三个哨兵监控主节点，在它宕机后提升一个从节点。试试杀死主节点，或者制造网络分区。")
+	MenuCluster = text("Cluster", "集群")
+	MenuZones   = text("Three zones", "三个可用区")
+	AboutZones  = text(
+		"Each zone has a node and a sentinel. Kill or isolate a whole zone. "+
+			"Here too, a master counts as down after 5 s.",
+		"每个可用区有一个节点和一个哨兵。试试杀死或隔离整个可用区。主节点同样在 5 秒后被判定下线。")
+	MenuChangingIPs  = text("Changing IPs", "会变的 IP")
+	AboutChangingIPs = text(
+		"A node restarts under a new IP, as a pod does. A replaced master rejoins only if you send it `REPLICAOF`. "+
+			"Here too, a master counts as down after 5 s.",
+		"节点像 Pod 一样，重启后换一个 IP。被取代的主节点要执行 `REPLICAOF` 才能重新加入。主节点同样在 5 秒后被判定下线。")
+	AboutCluster = text(
 		"Three masters share the keys, each with a replica, and a program writes to them. Kill a master, or reshard.",
 		"三个主节点分担所有的键，各带一个从节点，还有一个不停写入的程序。试试杀死主节点，或者重新分片。")
 
