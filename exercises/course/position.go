@@ -57,10 +57,17 @@ type Learner interface {
 func (s Step) IsPassed(l Learner) bool { return l.HasPassed(s.Lesson.ID, s.Name()) }
 
 // Counts reports whether one of the section's steps counts as passed. On a main route, all of them count for a learner
-// who has finished another version of the section.
+// who has finished another version of the section. For a practice, that must have been before tasks counted, since its
+// other version is the end of the route without it.
 func (s Section) Counts(step Step, l Learner) bool {
-	isDone := func(steps []Step) bool { return Section{Steps: steps}.IsDone(l) }
-	return step.IsPassed(l) || slices.ContainsFunc(s.OtherVersions, isDone)
+	if step.IsPassed(l) {
+		return true
+	}
+	if s.isPractice() {
+		l = asEarlier(l)
+	}
+	isDone := func(steps []Step) bool { return Section{Steps: steps}.hasAllSteps(l) }
+	return slices.ContainsFunc(s.OtherVersions, isDone)
 }
 
 // Progress returns how many of the section's steps the learner has passed, of those that can run.
@@ -77,8 +84,11 @@ func (s Section) Progress(l Learner) (passed, runnable int) {
 	return passed, runnable
 }
 
-// IsDone reports whether the learner has passed all the steps that can run, and there are any.
-func (s Section) IsDone(l Learner) bool {
+// IsDone reports whether the learner has passed all the steps that can run, there are any, and the section awaits no
+// task.
+func (s Section) IsDone(l Learner) bool { return s.hasAllSteps(l) && !s.AwaitsTask(l) }
+
+func (s Section) hasAllSteps(l Learner) bool {
 	passed, runnable := s.Progress(l)
 	return runnable > 0 && passed == runnable
 }
@@ -86,16 +96,16 @@ func (s Section) IsDone(l Learner) bool {
 // StepToTake returns the index of the first step that can run and isn't passed. If all are passed, the section begins
 // again. ok is false if no step can run.
 func (s Section) StepToTake(l Learner) (index int, ok bool) {
-	isDone := s.IsDone(l)
+	isDone := s.hasAllSteps(l)
 	index = slices.IndexFunc(s.Steps, func(step Step) bool {
 		return l.CanRun(*step.Lesson) && (isDone || !s.Counts(step, l))
 	})
 	return index, index >= 0
 }
 
-// SectionToTake returns the index of the section to go on with: the first one with steps left, from the last hands-on
-// one that the learner has begun. So skipped sections come last.
-// It returns 0 if no steps are left.
+// SectionToTake returns the index of the section to go on with: the first one with steps left or a task that it
+// awaits, from the last hands-on one that the learner has begun. So skipped sections come last.
+// It returns 0 if nothing is left.
 func (c Course) SectionToTake(l Learner) int {
 	lastBegun := 0
 	for i, s := range c.Sections {
@@ -106,7 +116,8 @@ func (c Course) SectionToTake(l Learner) int {
 	}
 	for i := range c.Sections {
 		at := (lastBegun + i) % len(c.Sections)
-		if passed, runnable := c.Sections[at].Progress(l); passed < runnable {
+		passed, runnable := c.Sections[at].Progress(l)
+		if passed < runnable || c.Sections[at].AwaitsTask(l) {
 			return at
 		}
 	}

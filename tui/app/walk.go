@@ -41,7 +41,8 @@ func (m *Model) withOwnNodes(v page.Visit) (page.Visit, *course.Section) {
 func (m *Model) selectSection(v page.Visit, step int) {
 	at, _ := v.Course.PositionOf(v.Lesson.ID, step)
 	isJustPassed := !v.CannotResume && v.Course.At(at).IsPassed(m.lessonList)
-	if next, ok := v.Course.After(at); ok && isJustPassed {
+	isTaskDue := v.Course.At(at).IsBeforeTask() && v.Course.Sections[at.Section].AwaitsTask(m.lessonList)
+	if next, ok := v.Course.After(at); ok && isJustPassed && !isTaskDue {
 		at = next
 	}
 	section := &v.Course.Sections[at.Section]
@@ -65,7 +66,8 @@ func (m *Model) selectOpenTask(documentID string) {
 	}
 }
 
-// visitToContinue returns where the last document goes on: with the learner's nodes, or at the next step to pass.
+// visitToContinue returns where the last document goes on: with the learner's nodes, or at the next step to pass. It
+// doesn't return to a task that the learner has skipped.
 func (m *Model) visitToContinue() (v page.Visit, ok bool) {
 	last := m.cfg.LastWalk
 	if last.Document == "" {
@@ -76,16 +78,21 @@ func (m *Model) visitToContinue() (v page.Visit, ok bool) {
 	if !d.Has(at) {
 		return v, false
 	}
-	if own, in := m.withOwnNodes(visitAt(d, d.At(at))); in != nil {
+	if own, in := m.withOwnNodes(visitAt(d, d.At(at))); in != nil && !m.isAtSkippedTask(own) {
 		return own, true
 	}
 	for ok = true; ok; at, ok = d.After(at) {
-		step := d.At(at)
-		if m.lessonList.CanRun(*step.Lesson) && !d.Sections[at.Section].Counts(step, m.lessonList) {
+		step, section := d.At(at), d.Sections[at.Section]
+		isLeft := !section.Counts(step, m.lessonList) || step.IsBeforeTask() && section.AwaitsTask(m.lessonList)
+		if isLeft && m.lessonList.CanRun(*step.Lesson) {
 			return visitAt(d, step), true
 		}
 	}
 	return v, false
+}
+
+func (m *Model) isAtSkippedTask(v page.Visit) bool {
+	return v.Step == len(v.Lesson.Steps) && m.lessonList.TaskStatus(v.Lesson.ID) == course.TaskSkipped
 }
 
 func (m *Model) continueWalk() tea.Cmd {

@@ -20,6 +20,29 @@ var (
 	TaskSolutionSeen    = text("The task is done, with the lab's solution.", "任务已完成，用的是实验环境给出的解法。")
 )
 
+// Leaving a task, and coming back.
+var (
+	LeaveTaskConfirm  = text("Leave? This task will begin again.", "离开吗？这个任务下次会从头开始。")
+	LeaveTaskRestores = text("Continue brings back the nodes and keys that you had before the task.",
+		"继续时，节点和键会回到任务开始之前的样子。")
+	LeaveBuildingConfirm = text("Leave? Your work on this task is saved.", "离开吗？你在这个任务中的进展会保存。")
+	LeaveBuildingResumes = text("Continue restarts your nodes, and the task goes on from here.",
+		"继续时，你的节点会重启，任务从这里接着做。")
+	LeaveLosesSettings = text("Continue restarts your nodes, so each CONFIG SET without a CONFIG REWRITE is lost.",
+		"继续时，你的节点会重启，没有用 CONFIG REWRITE 保存的 CONFIG SET 会丢失。")
+	LeaveKeepsBreach = text("The broken rule stays broken. To begin the task again, use /r.",
+		"已违反的规则不会因此撤销。要从头开始，请按 /r。")
+	TaskResumed = text("The task goes on where you left it. Your nodes have restarted.",
+		"任务从你离开的地方继续。你的节点已重启。")
+)
+
+// Tasks in the list of sections.
+var (
+	TaskIsOpen    = text("task open", "任务未完成")
+	TaskIsSolved  = text("task solved", "任务已完成")
+	TaskIsSkipped = text("task skipped", "任务已跳过")
+)
+
 // A task's rules, and the picture that a diagnosis hides.
 var (
 	TaskRuleBrokenFmt = text("A rule of this task is broken: %s.", "违反了任务的规则：%s。")
@@ -37,5 +60,6 @@ var (
 	TaskAlone        = text("solved alone", "独立完成")
 	TaskWithHints    = text("solved with hints", "借助提示完成")
 	TaskWithSolution = text("solution seen", "看过解法")
+	TaskSkipped      = text("skipped", "已跳过")
 	ReportTaskResult = text("result", "结果")
 )

@@ -194,7 +194,7 @@ func (r builder) hardestStepsTable(steps []*stepStats) Table {
 	return t
 }
 
-// taskTable lists each task that a student has begun, with their best result.
+// taskTable lists each task that a student has begun or skipped, with their best result.
 func (r builder) taskTable(students []Student) Table {
 	t := Table{Title: i18n.TasksTitle.In(r.lang), Header: []string{
 		i18n.ReportStudent.In(r.lang), i18n.TaskLabel.In(r.lang), i18n.ReportTaskResult.In(r.lang),
@@ -213,7 +213,7 @@ func (r builder) taskTable(students []Student) Table {
 			if len(tasks) > 0 {
 				title = r.plainText(id, tasks[0].Title)
 			}
-			t.Rows = append(t.Rows, []string{st.Name, title, state.BestTaskResult(byLesson[id]).Name().In(r.lang), id})
+			t.Rows = append(t.Rows, []string{st.Name, title, state.TaskOutcome(byLesson[id]).Name().In(r.lang), id})
 		}
 	}
 	return t

@@ -56,6 +56,8 @@ type progressFile struct {
 	Settings Settings                   `json:"settings"`
 	Lessons  map[string]*LessonProgress `json:"lessons"`
 	Reset    time.Time                  `json:"reset,omitzero"` // earlier attempts stay in the record for teachers, but the learner no longer sees them
+
+	TasksCount bool `json:"tasks_count"` // false in the files of earlier releases: see BeforeTasksCounted
 }
 
 // Store gives access to both files.
@@ -141,7 +143,7 @@ func (s *Store) startFrom(doc progressFile) {
 }
 
 func emptyProgress() progressFile {
-	return progressFile{Version: formatVersion, Lessons: map[string]*LessonProgress{}}
+	return progressFile{Version: formatVersion, Lessons: map[string]*LessonProgress{}, TasksCount: true}
 }
 
 // MakeDir creates a state folder if necessary, and returns an error if it can't be written. A full disk is no error, because a WriteQueue waits for room.
@@ -176,6 +178,7 @@ func readProgress(path string) (progressFile, error) {
 	if err != nil {
 		return doc, err
 	}
+	doc.TasksCount = false // unless the file says so
 	if err := json.Unmarshal([]byte(decodeText(b)), &doc); err != nil {
 		return emptyProgress(), fmt.Errorf("%w: %w", errDamaged, err)
 	}
@@ -187,6 +190,7 @@ func readProgress(path string) (progressFile, error) {
 	}
 	maps.DeleteFunc(doc.Lessons, func(_ string, l *LessonProgress) bool { return l == nil }) // from null
 	doc.creditMergedLessons()
+	doc.noteEarlierPasses()
 	return doc, nil
 }
 

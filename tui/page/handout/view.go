@@ -9,6 +9,8 @@ import (
 	"github.com/charmbracelet/lipgloss"
 
 	"redislab/exercises"
+	"redislab/exercises/course"
+	"redislab/exercises/kit"
 	"redislab/exercises/walkthrough"
 	"redislab/tui/i18n"
 	"redislab/tui/page"
@@ -126,18 +128,40 @@ func (m Model) drawRow(i, width int) string {
 		mark, text = v.style(t).Render(v.symbol), m.claims[r.claim].Claim.In(lang)
 	} else {
 		s := r.shownSection()
-		passed, runnable := s.Progress(m.learner)
-		minutes := fmt.Sprintf(i18n.MinutesShort.In(lang), s.Minutes())
-		mark, text, note = t.Faint.Render("○"), s.Heading(lang), fmt.Sprintf(" %s  %d/%d", minutes, passed, runnable)
-		if s.IsDone(m.learner) {
-			mark = t.Good.Render("✓")
-		}
+		mark, text, note = m.sectionMark(s), s.Heading(lang), m.sectionNote(s)
 	}
 	arrow, text := "  ", widget.FitWidth(text, width-4-widget.Width(note))
 	if i == m.list.Cursor {
 		arrow, text = t.Selected.Render("▸ "), t.Selected.Render(text)
 	}
 	return arrow + mark + " " + text + t.Faint.Render(note)
+}
+
+// sectionMark returns the sign before a section. A practice whose task was skipped has earned no tick.
+func (m Model) sectionMark(s walkthrough.Section) string {
+	t := m.common.Theme
+	switch {
+	case s.NeedsTask(m.learner) && s.TaskStatus(m.learner) == course.TaskSkipped:
+		return t.Faint.Render("-")
+	case s.IsDone(m.learner):
+		return t.Good.Render("✓")
+	}
+	return t.Faint.Render("○")
+}
+
+var taskStatusNames = map[course.TaskStatus]kit.Text{
+	course.TaskOpen: i18n.TaskIsOpen, course.TaskSkipped: i18n.TaskIsSkipped, course.TaskSolved: i18n.TaskIsSolved,
+}
+
+// sectionNote returns the status of a section's task, its length, and its passed steps.
+func (m Model) sectionNote(s walkthrough.Section) string {
+	lang := m.common.Lang
+	passed, runnable := s.Progress(m.learner)
+	note := fmt.Sprintf(" %s  %d/%d", fmt.Sprintf(i18n.MinutesShort.In(lang), s.Minutes()), passed, runnable)
+	if status, ok := taskStatusNames[s.TaskStatus(m.learner)]; ok {
+		return " " + status.In(lang) + " " + note
+	}
+	return note
 }
 
 // drawDetails describes the selected row.
@@ -179,8 +203,8 @@ func (m Model) sectionLines(s walkthrough.Section, w int) []string {
 		switch why := m.learner.WhyNot(*step.Lesson); {
 		case why == "":
 			titles = append(titles, step.Lesson.Steps[step.Index].Title.In(lang))
-			if tasks := step.Lesson.Tasks; len(tasks) > 0 && step.Index == len(step.Lesson.Steps)-1 {
-				titles = append(titles, i18n.Format(i18n.TaskTitleFmt, tasks[0].Title).In(lang))
+			if step.IsBeforeTask() {
+				titles = append(titles, i18n.Format(i18n.TaskTitleFmt, step.Lesson.Tasks[0].Title).In(lang))
 			}
 		case i == 0 || s.Steps[i-1].Lesson != step.Lesson:
 			skipped := fmt.Sprintf(i18n.LessonSkipped.In(lang), step.Lesson.Title.In(lang), why)
