@@ -5,9 +5,13 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode"
+
+	"github.com/charmbracelet/x/ansi"
 
 	"redislab/lab/view"
 	"redislab/tui/i18n"
+	"redislab/tui/widget"
 )
 
 // moveDisplayTime is how long the picture shows a change of address after everybody has learned of it.
@@ -41,6 +45,37 @@ func (d drawer) shortAddr(n view.NodeView) string {
 		return ip
 	}
 	return port
+}
+
+// missingAddrLines lists the nodes that some lines don't show with their address.
+func (d drawer) missingAddrLines(drawn []string, width int) (lines []string) {
+	const gap = "  "
+	picture := ansi.Strip(strings.Join(drawn, "\n"))
+	for _, n := range d.view.Nodes {
+		addr := d.shortAddr(n)
+		if addr == "" || showsAddr(picture, n, addr) {
+			continue
+		}
+		entry, last := n.ID+" "+d.styleAddr(n, addr), len(lines)-1
+		if last >= 0 && widget.Width(lines[last]+gap+entry) <= width {
+			lines[last] += gap + entry
+		} else {
+			lines = append(lines, entry)
+		}
+	}
+	return lines
+}
+
+// showsAddr reports whether a node's whole or short address follows its name, with at most a box's edge between them.
+func showsAddr(picture string, n view.NodeView, short string) bool {
+	isFiller := func(r rune) bool { return r == ' ' || r > unicode.MaxASCII && !unicode.IsLetter(r) }
+	for _, rest := range strings.Split(picture, n.ID)[1:] {
+		rest = strings.TrimLeftFunc(rest, isFiller)
+		if strings.HasPrefix(rest, short) || strings.HasPrefix(rest, n.Addr) {
+			return true
+		}
+	}
+	return false
 }
 
 // styleAddr returns a text with a node's address, highlighted if that is new.

@@ -24,6 +24,7 @@ type Scene struct {
 	NeedsFooter   bool // the height is fixed: rather draw smaller nodes than leave no line for faults and captions
 	HasOwnHosts   bool // somebody has chosen the hosts; those that every cluster has are not worth showing
 	HasDeployment bool // the topology has zones, changing addresses or the like, whose notes need room
+	NeedsAddrs    bool // the learner has to type the addresses, so those that the nodes have no room for follow below
 
 	// ShownRows leaves the rest of the height to others, if it isn't 0. The nodes keep their layout, and the notes
 	// below them make do with fewer rows.
@@ -87,6 +88,9 @@ func (d drawer) drawNodes(f layout, width, height int) (lines []string, split bo
 	}
 	if !split {
 		lines = f.draw()
+	}
+	if d.NeedsAddrs {
+		lines = append(lines, d.missingAddrLines(lines, width)...)
 	}
 	return lines[:min(len(lines), height)], split
 }

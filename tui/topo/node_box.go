@@ -342,7 +342,7 @@ func (d drawer) compactNode(n view.NodeView, width int) string {
 	case n.Sentinel != nil:
 		last = cmp.Or(last, d.masterLabel(n, rest))
 	case last == "" && d.isOutsider(n):
-		return justify(name, firstFitting(rest, d.roleLabel(n), d.theme.Faint.Render(i18n.DiagramOutside.In(d.lang))), width)
+		return d.compactOutsider(n, name, width)
 	case last == "" && n.LoadedPercent > 0:
 		last = d.keyCountLabel(n)
 	case last == "" && n.Role == view.Replica && k.label != "" && (d.Evidence == nil || n.LinkStatus != ""):
@@ -369,6 +369,16 @@ func (d drawer) compactNode(n view.NodeView, width int) string {
 	}
 	middle := firstFitting(rest-widget.Width(last), place+addr+" "+follows, place+addr+" "+role, place+addr, cmp.Or(place, addr), "")
 	return justify(strings.TrimSpace(name+middle), last, width)
+}
+
+// compactOutsider is compactNode for a node outside its cluster.
+func (d drawer) compactOutsider(n view.NodeView, name string, width int) string {
+	outside := d.theme.Faint.Render(i18n.DiagramOutside.In(d.lang))
+	withAddr := name + " " + d.styleAddr(n, d.shortAddr(n))
+	if d.NeedsAddrs && widget.Width(withAddr+" "+outside) <= width {
+		name = withAddr
+	}
+	return justify(name, firstFitting(width-widget.Width(name)-1, d.roleLabel(n), outside), width)
 }
 
 // statusSymbol returns a sign for a node's trouble or its role.

@@ -71,6 +71,22 @@ func (l *Log) EndOutput() {
 	}
 }
 
+// LinesOfLastReply returns how many lines the reply to the page's last command has, or 0 until it is complete.
+func (l *Log) LinesOfLastReply() int {
+	for id := l.Next() - 1; id >= max(l.first, l.reader.page); id-- {
+		switch e := l.Entry(id).(type) {
+		case reply:
+			if e.isOpen {
+				return 0
+			}
+			return len(e.lines)
+		case Command:
+			return 0
+		}
+	}
+	return 0
+}
+
 func (r *reply) add(line string) {
 	line = Printable(widget.Clip(strings.TrimSuffix(line, "\n"), MaxLineBytes))
 	r.lines = append(r.lines, strings.Clone(line)) // a part of the text would keep all of it in memory

@@ -67,6 +67,7 @@ func (m *stageModel) sceneOf(v lab.View) topo.Scene {
 func (m *stageModel) currentScene() topo.Scene {
 	s := m.sceneOf(m.seen.view)
 	s.Keys, s.HideSolution = m.keyMarker.TypedKeys, m.step.IsOpenChallenge()
+	s.NeedsAddrs = m.step.Current().IsTask
 	s.View.Redirects = m.redirects.ofStep(m.stepNow(), s.View.Redirects)
 	if len(s.View.Nodes) == 0 {
 		s.View = m.seen.topologySpec.View()

@@ -41,6 +41,26 @@ func (h *stageHeight) fit(step int, rows topo.RowCount) {
 	}
 }
 
+// fitTask is like fit, for a task, in which anything may happen at any time. The picture takes each row that it needs,
+// and gives its blank ones back only for a long reply.
+func (h *stageHeight) fitTask(step int, rows topo.RowCount, hasLongReply bool) {
+	if step != h.step || !h.isFitted || hasLongReply {
+		h.shown = 0
+	}
+	h.step, h.layout, h.shown = step, h.full, max(h.shown, rows.Nodes+rows.Notes)
+}
+
+// minSqueezedHeight is enough for a line for each node of a cluster, and the slot bar.
+const minSqueezedHeight = 4
+
+// squeeze has the picture take a smaller layout, if it needs more than some rows.
+func (h *stageHeight) squeeze(rows int) {
+	rows = max(rows, minSqueezedHeight)
+	if h.shown > rows {
+		h.layout, h.shown = rows, rows
+	}
+}
+
 // isFinal reports whether the picture has all rows for the rest of a step, so that nobody needs to count them.
 func (h *stageHeight) isFinal(step int) bool {
 	return h.isFitted && h.step == step && h.shown == h.full
@@ -55,7 +75,7 @@ func (m *stageModel) chooseLayout(limit int) {
 
 // keepsFullHeight reports whether anything may happen at any time, so that the picture keeps all its rows.
 func (m *stageModel) keepsFullHeight() bool {
-	return m.step.text.hasLoadProgram() || m.step.Lesson().Challenge || m.step.Current().IsTask
+	return m.step.text.hasLoadProgram() || m.step.Lesson().Challenge
 }
 
 // fitStage gives the picture the rows that it needs now.
@@ -64,11 +84,31 @@ func (m *Model) fitStage() {
 	switch {
 	case m.stage.keepsFullHeight():
 		height.layout, height.shown = height.full, height.full
+	case m.step.Current().IsTask:
+		m.fitStageToTask()
 	case !height.isFinal(m.step.Index()):
 		height.fit(m.step.Index(), m.atHeldFrame().neededRows())
 		height.isFitted = len(m.seen.view.Nodes) > 0 // until then, the picture is only the plan
 	}
 	m.events.slots.SetSize(m.layout().panel.inner())
+}
+
+// fitStageToTask makes room for the last reply. A list of the nodes is even worth a smaller layout, since the learner
+// may need any of its lines.
+func (m *Model) fitStageToTask() {
+	const failedCheckRows = 4 // its name, what it has seen, and the status
+	height, lines := &m.stage.height, m.log.LinesOfLastReply()
+	isLong := lines >= minReplyRows && m.step.IsInProgress()
+	height.fitTask(m.step.Index(), m.atHeldFrame().neededRows(), isLong)
+	height.isFitted = len(m.seen.view.Nodes) > 0
+	if !isLong || lines > len(m.seen.view.Nodes) {
+		return
+	}
+	room := m.common.Height - headerHeight - 1 - rowsAroundReply - lines
+	if m.step.IsStuck() {
+		room -= failedCheckRows
+	}
+	height.squeeze(room)
 }
 
 // neededRows counts the picture's rows. In a step whose only command builds a cluster, the nodes come first: its
@@ -77,7 +117,8 @@ func (m *Model) neededRows() topo.RowCount {
 	c, scene, height := m.common, m.stage.currentScene(), m.stage.height
 	rows := m.seen.picture.CountRows(scene, c.Theme, c.Lang, stageWidth(c.Width), height.full)
 	hasTrouble := len(scene.View.Faults) > 0 || len(scene.Election.Beats) > 0
-	if hasTrouble || !scene.IsCluster || len(m.step.Current().Commands) != 1 {
+	hasOneCommand := len(m.step.Current().Commands) == 1 && !m.step.Current().IsTask
+	if hasTrouble || !scene.IsCluster || !hasOneCommand {
 		return rows
 	}
 	if rows.Nodes > height.shown {

@@ -27,3 +27,17 @@ func TestStageGrowsOnceInAStep(t *testing.T) {
 		}
 	}
 }
+
+func TestStageOfATaskGivesBlankRowsToALongReply(t *testing.T) {
+	h := stageHeight{full: 11, isFitted: true}
+	for i, c := range []struct {
+		notes        int
+		hasLongReply bool
+		shown        int
+	}{{0, false, 5}, {3, false, 8}, {0, false, 8}, {0, true, 5}, {6, true, 11}} {
+		h.fitTask(1, topo.RowCount{Nodes: 5, Notes: c.notes, Reserved: 3}, c.hasLongReply)
+		if h.shown != c.shown {
+			t.Errorf("picture %d: %d rows, want %d", i, h.shown, c.shown)
+		}
+	}
+}

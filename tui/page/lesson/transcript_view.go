@@ -15,11 +15,18 @@ import (
 // minReplyRows lets a folded reply keep a line for each node of a six-node cluster.
 const minReplyRows = 6
 
+// rowsAroundReply is what a task shows beside a reply: the title, the command, the reply's note, the offer of help, and
+// the prompt.
+const rowsAroundReply = 5
+
 // textWidth returns the width of the transcript, which lines up with the stage.
 func (m *Model) textWidth() int { return stageWidth(m.layout().talk.w) }
 
 func (m *Model) transcriptStyle() transcript.Style {
 	c, replyRows := m.common, max(minReplyRows, m.layout().talk.h/2-1)
+	if m.step.Current().IsTask && m.step.IsInProgress() { // only the learner knows which line they need
+		replyRows = max(replyRows, m.layout().talk.h-rowsAroundReply)
+	}
 	if m.console.Asking() { // the learner has to read the plan that they approve
 		replyRows = max(replyRows, m.layout().talk.h-4)
 	}
