@@ -88,7 +88,7 @@ func boundLessons() []kit.Exercise {
 		maps.Copy(tasks, ofDocument)
 	}
 	for i := range lessons {
-		lessons[i].Tasks = tasks[lessons[i].ID]
+		lessons[i].Tasks = tasks.formsOf(lessons[i].ID)
 	}
 	return kit.BindTogether(lessonMarkdown, lessons...)
 }

@@ -61,6 +61,7 @@ func (l *learner) open(ex kit.Exercise) {
 func (l *learner) checkpoint() kit.Exercise {
 	data, err := l.Lab().Checkpoint(l.t.Context())
 	l.must(err)
+	l.LookAtRules(l.t.Context())
 	ex := l.Exercise()
 	ex.FromStep, ex.FromValues, ex.Begin = l.At(), l.SaveValues(), nil
 	ex.From, err = lab.ReadCheckpoint(data)
@@ -69,10 +70,12 @@ func (l *learner) checkpoint() kit.Exercise {
 }
 
 // leaveAndResume comes back an hour later.
-func (l *learner) leaveAndResume() {
+func (l *learner) leaveAndResume() { l.leaveFor(time.Hour) }
+
+func (l *learner) leaveFor(absence time.Duration) {
 	ex := l.checkpoint()
 	l.must(l.Close())
-	time.Sleep(time.Hour)
+	time.Sleep(absence)
 	l.open(ex)
 }
 

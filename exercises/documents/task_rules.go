@@ -16,7 +16,8 @@ import (
 // findBreach looks once, and returns the proof that a rule is broken. A node that doesn't answer proves nothing.
 type findBreach func(ctx context.Context, r *kit.Run) (proof kit.Text, isBroken bool)
 
-// rule returns a check that holds until find has a proof. begin may be nil.
+// rule returns a check that holds until find has a proof. begin may be nil, and doesn't run again when the task goes on
+// after a restore.
 func rule(en, zh string, begin expect.Action, find findBreach) kit.Check {
 	breach := kit.Key[kit.Text]("breach:" + en)
 	isBroken := func(r *kit.Run) bool { return breach.Or(r, kit.Text{}) != kit.Text{} }
@@ -39,11 +40,11 @@ func rule(en, zh string, begin expect.Action, find findBreach) kit.Check {
 		}
 		return r.Say("no breach since the task began", "任务开始以来没有发现违规"), nil
 	})
-	c.Begin = expect.Sequence(begin, func(_ context.Context, r *kit.Run) error {
+	forget := func(_ context.Context, r *kit.Run) error {
 		breach.Set(r, kit.Text{})
-		pollUntil(r, look)
 		return nil
-	})
+	}
+	c.Begin, c.Resume = expect.Sequence(begin, forget, polling(look)), polling(look)
 	c.Lost = isBroken
 	c.Breach = func(r *kit.Run) kit.Text { return breach.Or(r, kit.Text{}) }
 	return c
@@ -56,6 +57,13 @@ func untraced(ctx context.Context) (context.Context, context.CancelFunc) {
 	return plain, func() {
 		stop()
 		cancel()
+	}
+}
+
+func polling(look func(context.Context, *kit.Run) bool) expect.Action {
+	return func(_ context.Context, r *kit.Run) error {
+		pollUntil(r, look)
+		return nil
 	}
 }
 
@@ -91,10 +99,7 @@ func expectAtSomeTime(state kit.Check) kit.Check {
 		}
 		return r.Say("seen during this step", "这一步里出现过"), nil
 	})
-	c.Begin = func(_ context.Context, r *kit.Run) error {
-		pollUntil(r, look)
-		return nil
-	}
+	c.Begin, c.Resume = polling(look), polling(look)
 	return c.Once()
 }
 
@@ -121,6 +126,7 @@ func eventRule(name kit.Text, proofIn func(*kit.Run, lab.Event) (proof kit.Text,
 		}
 		return proof, false
 	})
+	c.Resume = expect.Sequence(begin, c.Resume) // a restored lab numbers its events anew
 	probe := c.Probe
 	c.Probe = func(ctx context.Context, r *kit.Run) (string, error) {
 		r.CiteSource(kit.FromEvents)

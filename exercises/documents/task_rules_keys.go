@@ -13,6 +13,7 @@ import (
 
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
+	"redislab/exercises/kit/expect"
 	"redislab/lab"
 )
 
@@ -20,8 +21,9 @@ import (
 // marks its own keys with an odd time to live, of some 17 years. Snapshots, replication and MIGRATE keep that, but SET
 // doesn't. A SET that copies the mark shows up in MONITOR.
 const (
-	markTTL    = 543_210_987 * time.Second
-	maxMarkAge = 30 * 24 * time.Hour
+	markTTL      = 543_210_987 * time.Second
+	maxMarkAge   = 5 * 365 * 24 * time.Hour // it runs on while a task is left
+	maxClockSkew = 30 * 24 * time.Hour
 )
 
 // setMarked returns the command that writes a marked key.
@@ -56,6 +58,7 @@ func ruleKeepKeys(name kit.Text, marked []string, keys func(*kit.Run) []string) 
 		}
 		return findLoss(ctx, r, keys(r), marked)
 	})
+	c.Resume = expect.Sequence(begin, c.Resume)
 	probe := c.Probe
 	c.Probe = func(ctx context.Context, r *kit.Run) (string, error) {
 		// MONITOR's line may come after the learner's reply. That delay is real, whatever the lab's clock does.
@@ -104,7 +107,7 @@ func findLoss(ctx context.Context, r *kit.Run, keys, marked []string) (proof kit
 	}
 	for _, key := range marked {
 		for _, n := range copies.holders[key] {
-			if hasRewritten(ctx, n, key) {
+			if hasRewritten(ctx, r, n, key) {
 				return rewrittenText(key, n), true
 			}
 		}
@@ -143,16 +146,20 @@ func readCopies(ctx context.Context, r *kit.Run) keyCopies {
 const noExpiry, noSuchKey = -1, -2
 
 // hasRewritten reports whether a master's key lacks the mark. A move by DUMP and RESTORE drops it too, and is allowed.
-func hasRewritten(ctx context.Context, n *lab.Node, key string) bool {
-	if !isMaster(ctx, n) {
+func hasRewritten(ctx context.Context, r *kit.Run, n *lab.Node, key string) bool {
+	wasRestored := kit.Key[bool]("restored:" + key) // a restart resets the counter that shows it
+	if wasRestored.Or(r, false) || !isMaster(ctx, n) {
 		return false
 	}
 	ttl, err := n.Client().TTL(ctx, key).Result()
-	hasMark := markTTL-maxMarkAge < ttl && ttl <= markTTL+maxMarkAge // a move rounds it, and clocks differ
+	hasMark := markTTL-maxMarkAge < ttl && ttl <= markTTL+maxClockSkew // a move rounds it, and clocks differ
 	if err != nil || ttl == noSuchKey || hasMark {
 		return false
 	}
 	restores, err := n.Calls(ctx, "restore")
+	if restores > 0 {
+		wasRestored.Set(r, true)
+	}
 	return err == nil && restores == 0
 }
 

@@ -20,6 +20,16 @@ import (
 // taskTable has the forms of some labs' tasks, by the lab's ID.
 type taskTable map[string][]kit.Step
 
+// formsOf returns the forms of a lab's task, and marks those that build something. The other tasks can't go on after a
+// restore: its restart would solve them, end their program or election, or reset the counters that they read.
+func (t taskTable) formsOf(id string) []kit.Step {
+	forms := t[id]
+	if slices.Contains([]string{RetireID, ArrangeID, AssembleID, OperateID}, id) {
+		forms[0].Builds = true
+	}
+	return forms
+}
+
 // taskRole returns a role that follows the nodes until its task begins.
 func taskRole(name, usual string, candidates func(context.Context, *kit.Run) ([]string, error)) kit.Role {
 	return kit.Role{Name: name, Default: usual, Candidates: candidates, Follows: true}

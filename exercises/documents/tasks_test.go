@@ -73,8 +73,8 @@ func TestTasks(t *testing.T) {
 								checkProofOfCure(t, form.Name, results)
 							}
 							l.leaveAndResume()
-							if l.CanResume() != want || !l.HasBegunTask() {
-								t.Errorf("can resume: %v, want that only after the task has passed", l.CanResume())
+							if l.CanResume() != (want || form.Builds) || !l.HasBegunTask() {
+								t.Errorf("can resume: %v, want that only if the task builds or has passed", l.CanResume())
 							}
 						})
 					})

@@ -24,7 +24,9 @@ func (r *Runner) RunDo(ctx context.Context) error {
 		return r.failStep("", err)
 	}
 	run.enterStep(step.Name)
-	if step.IsTask {
+	if r.IsBuilding() {
+		step = step.resumed()
+	} else if step.IsTask {
 		taskState.Set(run, taskOpen)
 	}
 	r.notifyProgress(Progress{Kind: Entered, Step: step.Name})
@@ -40,6 +42,9 @@ func (r *Runner) RunDo(ctx context.Context) error {
 		if err := run.retry(ctx, func() error { return c.Begin(ctx, run) }); err != nil {
 			return r.failStep(fmt.Sprintf(": before check %q", c.Name.In(En)), err)
 		}
+	}
+	if step.IsTask && step.Builds {
+		taskState.Set(run, taskBuilding)
 	}
 	run.redirects.clear()
 	run.hearMessages(step)

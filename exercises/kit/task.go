@@ -36,7 +36,11 @@ func (ex Exercise) WithoutTask() Exercise {
 // taskState says what a task has done to the nodes. It has no value until a task begins.
 const taskState Key[string] = "task-state"
 
-const taskOpen, taskPassed = "open", "passed"
+const (
+	taskOpen     = "open"     // it has to begin again after a restore
+	taskBuilding = "building" // it Builds, and the lab has done its part
+	taskPassed   = "passed"
+)
 
 // HasBegunTask reports whether these nodes have been through a task, or a part of one. The next task must then start
 // from earlier nodes.
@@ -46,6 +50,36 @@ func (r *Runner) HasBegunTask() bool {
 }
 
 func (r *Run) hasBegunTask() bool { return taskState.Or(r, "") != "" }
+
+// IsBuilding reports whether these nodes are in the middle of a task that Builds. RunDo then goes on with that task.
+func (r *Runner) IsBuilding() bool {
+	run := r.currentRun()
+	return run != nil && r.Step().Builds && taskState.Or(run, "") == taskBuilding
+}
+
+// LookAtRules looks once more at the rules of a task that Builds, so that SaveValues has a breach of the last moment.
+// It may be called at any time.
+func (r *Runner) LookAtRules(ctx context.Context) {
+	if !r.IsBuilding() {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
+	for _, c := range r.Step().Checks {
+		if c.Breach != nil {
+			_, _ = c.Probe(ctx, r.currentRun()) // a rule stores its own breach
+		}
+	}
+}
+
+// resumed returns what is left to set up of a task that goes on.
+func (s Step) resumed() Step {
+	s.Do, s.Checks = nil, slices.Clone(s.Checks)
+	for i, c := range s.Checks {
+		s.Checks[i].Begin = c.Resume
+	}
+	return s
+}
 
 func needTaskAtRest(_ context.Context, r *Run) error {
 	if taskState.Or(r, "") == taskOpen {

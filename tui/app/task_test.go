@@ -2,7 +2,10 @@ package app
 
 import (
 	"slices"
+	"strings"
 	"testing"
+
+	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises/documents"
 	"redislab/lab/inproc"
@@ -63,9 +66,11 @@ func TestEachAttemptAtADiagnosisHasHealthyNodesAndAnotherFault(t *testing.T) {
 			b.wantRestored()
 
 			forms = append(forms, b.beginTask())
-			b.leave()
+			b.press("q enter")
+			b.wantText("Leave? This task will begin again.")
+			b.press("y")
 			sendMsg(b.Model, page.OpenDocument{ID: "document-1"})
-			b.wantText("▸ ✓ 2.4", "left this section's task open")
+			b.wantText("▸ ✓ 2.4", "task open", "left this section's task open")
 			b.press("enter")
 			b.wantText("back as they were before the task")
 			b.wantRestored()
@@ -147,5 +152,92 @@ func TestABrokenRuleIsToldAtOnce(t *testing.T) {
 		b.wantText(`A rule of this task is broken: "own:mine" on node-1`, "/r restores your nodes", "○ node-1 keeps")
 		b.press("/r enter")
 		b.wantRestored()
+	})
+}
+
+// inOwnCluster runs a test whose learner has begun the task of "On your own" at 80x24, and has added a node.
+func inOwnCluster(t *testing.T, test func(*testing.T, *builder)) {
+	testset.All.Only(t)
+	inproc.Bubble(t, func(t *testing.T) {
+		b := newBuilder(t, t.TempDir(), "inproc")
+		sendMsg(b.Model, tea.WindowSizeMsg{Width: 80, Height: 24})
+		sendMsg(b.Model, page.OpenDocument{ID: "document-2"})
+		sendMsg(b.Model, page.OpenSection{DocumentID: "document-2", Number: "+"})
+		b.passStep()
+		b.goOnUntil("[enter] check")
+		b.runInLab("redis-cli --cluster add-node node-7 node-1")
+		b.runInLab("wait 5s")
+		test(t, b)
+	})
+}
+
+func (b *builder) runInLab(line string) {
+	b.t.Helper()
+	_, err := b.session.Lab().Exec(b.t.Context(), line)
+	must(b.t, err)
+}
+
+func (b *builder) wantMembers(want int) {
+	b.t.Helper()
+	nodes := b.session.Lab().MustNode("node-1").Client().ClusterNodes(b.t.Context()).Val()
+	if got := strings.Count(nodes, "\n"); got != want {
+		b.t.Fatalf("the cluster has %d members, want %d, at\n%s", got, want, b.View())
+	}
+}
+
+func TestATaskThatBuildsKeepsItsWorkHintsAndBreach(t *testing.T) {
+	inOwnCluster(t, func(t *testing.T, b *builder) {
+		b.press("/i q enter")
+		b.wantText("Leave? Your work on this task is saved.")
+		b.press("y")
+		b.wantText("▸ ○ + On your own", "task open")
+		sendMsg(b.Model, page.ContinueWalk{})
+		b.wantText("The task goes on where you left it")
+		b.wantMembers(7)
+		b.goOnUntil("Hint 1")
+
+		b.runInLab("redis-cli -p " + b.session.Expand("{port:node-1}") + " flushall")
+		b.runInLab("wait 1s")
+		b.leave()
+		sendMsg(b.Model, page.ContinueWalk{})
+		b.wantText("This attempt can no longer pass")
+		b.press("q enter")
+		b.wantText("The broken rule stays broken")
+		b.press("n /r enter")
+		b.goOnUntil("[enter] check")
+		b.wantMembers(6)
+		if b.shows("no longer pass") {
+			t.Errorf("the rule is broken in a new attempt:\n%s", b.View())
+		}
+	})
+}
+
+func TestTheLabSolvesAResumedTaskFromItsStart(t *testing.T) {
+	inOwnCluster(t, func(t *testing.T, b *builder) {
+		b.leave()
+		sendMsg(b.Model, page.ContinueWalk{})
+		b.press("/s s")
+		b.goOnUntil("with the lab's solution")
+		b.leave()
+		b.wantText("✓ + On your own", "task solved")
+	})
+}
+
+func TestATaskShowsAllNodesAndPortsOnASmallScreen(t *testing.T) {
+	inOwnCluster(t, func(t *testing.T, b *builder) {
+		for _, members := range []int{7, 8} {
+			sendMsg(b.Model, tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune("cluster nodes")})
+			b.press("enter")
+			for _, n := range b.session.Lab().Nodes()[:members] {
+				b.wantText(n.Client().ClusterMyID(t.Context()).Val())
+			}
+			b.wantText(b.session.Expand(":{port:node-8}"))
+			if members == 7 {
+				id := b.session.Expand("{id:node-7}")
+				b.runInLab("redis-cli --cluster add-node node-8 node-1 --cluster-slave --cluster-master-id " + id)
+				b.runInLab("wait 5s")
+				b.press("/c") // the failed check needs rows too
+			}
+		}
 	})
 }

@@ -1,6 +1,8 @@
 package app
 
 import (
+	"os"
+	"path/filepath"
 	"slices"
 	"testing"
 
@@ -9,6 +11,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/walkthrough"
 	"redislab/lab"
+	"redislab/tui/page"
 )
 
 // Enter and answers alone lead through every section of a document, in order.
@@ -103,4 +106,54 @@ func TestGoingDeeperLeadsBackToTheSections(t *testing.T) {
 	s.wantText("▸ ✓ └ Manual failover")
 	s.press("d")
 	s.wantText("▸ ✓ 2 Failover by hand")
+}
+
+func TestAPracticeIsDoneOnceItsTaskIsNotOpen(t *testing.T) {
+	s := newAppDriver(t, t.TempDir())
+	for _, step := range []string{"manual", "read"} { // these ended the document before it had its practice
+		must(t, s.diskStore.Pass(documents.ResizeID, "do", step))
+	}
+	sendMsg(s.Model, page.OpenDocument{ID: "document-2"})
+	s.wantText("▸ ○ + On your own", "task open", "0/1")
+	s.press("enter")
+	for presses := 0; !s.shows(taskHint) && presses < 10; presses++ {
+		s.goOn()
+	}
+	s.press("q enter")
+	s.wantText("▸ ○ + On your own", "task open", "1/1")
+	route, _ := walkthrough.FindRoute("document-2")
+	practice := route.Sections[route.IndexOf("+")]
+	if _, canContinue := s.visitToContinue(); practice.IsDone(s.lessonList) || !canContinue {
+		t.Error("the practice is done, or can't be continued, while its task is open")
+	}
+
+	s.press("enter")
+	for presses := 0; !s.shows(taskHint) && presses < 10; presses++ {
+		s.goOn()
+	}
+	s.press("/k")
+	sendMsg(s.Model, page.OpenDocument{ID: "document-2"})
+	s.press("G")
+	s.wantText("- + On your own", "task skipped")
+	if _, canContinue := s.visitToContinue(); !practice.IsDone(s.lessonList) || canContinue {
+		t.Error("the skipped task still holds the learner back")
+	}
+}
+
+func TestAPracticeThatAnEarlierReleaseShowedAsDoneStaysDone(t *testing.T) {
+	for _, lessons := range []string{
+		`"documents/retire-a-master": {"steps": {"watch": ["spare"]}}`,
+		`"documents/grow-and-shrink": {"steps": {"do": ["manual", "read"]}}`,
+	} {
+		dir := t.TempDir()
+		progress := []byte(`{"version": 1, "lessons": {` + lessons + `}}`)
+		must(t, os.WriteFile(filepath.Join(dir, "progress.json"), progress, 0o600))
+		for range 2 { // the second time, this release has written the file
+			s := newAppDriver(t, dir)
+			sendMsg(s.Model, page.OpenDocument{ID: "document-2"})
+			s.press("G")
+			s.wantText("✓ + On your own")
+			must(t, s.diskStore.Pass(documents.RetireID, "do", "spare"))
+		}
+	}
 }

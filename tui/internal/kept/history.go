@@ -29,6 +29,9 @@ type History struct {
 
 func (h *History) path(id ID) string { return filepath.Join(h.dir, string(id)) }
 
+// KeepsSettings reports whether a checkpoint has the settings that a node's file lacks.
+func (h *History) KeepsSettings() bool { return h.savesEveryStep }
+
 // savesStartOf reports whether a step gets a checkpoint as it begins. On every backend, it does if a learner who leaves
 // it half done must return there.
 func (h *History) savesStartOf(step int) bool {

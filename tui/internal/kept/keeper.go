@@ -21,6 +21,8 @@ type Session interface {
 	Lab() *lab.Lab
 	CanResume() bool
 	HasBegunTask() bool
+	IsBuilding() bool
+	LookAtRules(context.Context)
 	SaveValues() *kit.SavedValues
 	// SaveOnClose makes the session call save before its lab closes. It returns false if that is too late.
 	SaveOnClose(save func() error) bool
@@ -174,6 +176,7 @@ func (k *Keeper) save(at *position, kind Kind, needed ID) error {
 	if err != nil {
 		return err
 	}
+	k.session.LookAtRules(context.Background()) // after the checkpoint, which must hold no breach that the values lack
 	id, err := k.history.add(at.step, kind, content{Ancestors: at.ancestors, Values: k.session.SaveValues(), lab: data})
 	if err != nil {
 		return err

@@ -53,6 +53,7 @@ type (
 		Err        error
 		IsFinished bool // the learner's nodes are those from after the last step
 		IsUsed     bool // and have been through the task
+		IsBuilding bool // which they go on with
 	}
 	// Answered is the learner's answer to the question.
 	Answered struct{ Choice int }

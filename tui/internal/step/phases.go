@@ -83,6 +83,8 @@ func (in Started) apply(m *Machine) {
 	case m.phase != starting:
 	case in.Err != nil:
 		m.phase, m.err, m.solveAfterRestart = startFailed, in.Err, false
+	case in.IsBuilding:
+		m.resumeTask()
 	case in.IsFinished && m.Current().IsTask:
 		m.offerTask(in.IsUsed)
 	case in.IsFinished:

@@ -65,10 +65,17 @@ func (m *Machine) recordAttempt(hasPassed bool) {
 	m.emit(Record{a})
 }
 
-// priorHelpUsed returns the help that the learner has had with this step of a challenge before.
+// priorHelpUsed returns the help that the learner has had with this step before, if it is a challenge's, or a task
+// that keeps its work.
 func (m *Machine) priorHelpUsed() (h stepEffort) {
-	for _, a := range m.cfg.Past {
-		if m.Lesson().Challenge && a.Step == m.Current().Name {
+	var past []state.Attempt
+	if m.Lesson().Challenge {
+		past = m.cfg.Past
+	} else if m.Current().Builds {
+		past = m.pastOfTask()
+	}
+	for _, a := range past {
+		if a.Step == m.Current().Name {
 			h.hintsAsked, h.failedTries = h.hintsAsked+a.Hints, h.failedTries+a.Failed
 			h.sawSolution = h.sawSolution || a.Solved
 		}

@@ -68,12 +68,38 @@ func (m *Machine) isBeforeTask() bool {
 func (m *Machine) CanSkipTask() bool { return m.isBeforeTask() || m.Current().IsTask && m.isOpen() }
 
 func (m *Machine) skipTask() {
-	if m.CanSkipTask() {
-		m.state().isSkipped = m.isOpen()
-		m.emit(Finish)
-	} else {
+	switch {
+	case !m.CanSkipTask():
 		m.emit(Notice{i18n.NotPossibleNow})
+	case m.isOpen():
+		m.state().isSkipped = true // see recordLeaving
+		m.emit(Finish)
+	default:
+		steps := m.Lesson().Steps
+		skip := state.Attempt{
+			Lesson: m.Lesson().ID, Step: steps[len(steps)-1].Name, Mode: string(kit.Do),
+			IsTask: true, Result: state.Skipped,
+		}
+		m.emit(Record{skip}, Finish)
 	}
+}
+
+// resumeTask goes on with a task whose work the nodes have kept.
+func (m *Machine) resumeTask() {
+	m.task, m.state().ranProgram = unused, true // the solution needs the nodes of the task's start
+	m.enterStep()
+}
+
+// pastOfTask returns the earlier attempts at the task, since it last passed.
+func (m *Machine) pastOfTask() (past []state.Attempt) {
+	for _, a := range m.cfg.Past {
+		if a.IsTask && a.Passed {
+			past = nil
+		} else if a.IsTask {
+			past = append(past, a)
+		}
+	}
+	return past
 }
 
 // offerTask waits with the task of a finished lesson, since the learner may have come back only for their nodes.

@@ -62,7 +62,7 @@ func (m *Model) handleStarted(msg startedMsg) tea.Cmd {
 	m.step.text.writeSkippedSteps()
 	m.step.text.writeHeading(m.step.Index())
 	m.writeOpeningNotes()
-	cmd := m.step.feed(step.Started{IsFinished: m.own.beginsFinished(), IsUsed: m.own.haveBegunTask()})
+	cmd := m.step.feed(m.own.started())
 	if m.step.Lesson().Free { // the graph may push the text out without a key
 		m.readWindow()
 	}

@@ -3,6 +3,7 @@ package lesson
 import (
 	tea "github.com/charmbracelet/bubbletea"
 
+	"redislab/exercises/kit"
 	"redislab/tui/i18n"
 	"redislab/tui/page"
 	"redislab/tui/widget"
@@ -126,6 +127,8 @@ func (m *menusModel) askToLeave(isPlayground, keepsNodes bool, leave func() tea.
 	switch {
 	case isPlayground:
 		question, text = i18n.PlaygroundLeaveConfirm, ""
+	case m.step.Current().IsTask && m.step.IsOpenChallenge():
+		question, text = m.leavingTask(keepsNodes)
 	case keepsNodes:
 		question, text = i18n.LeaveKeptConfirm, ""
 	case m.run.visit.CannotResume:
@@ -138,4 +141,20 @@ func (m *menusModel) askToLeave(isPlayground, keepsNodes bool, leave func() tea.
 	}
 	menu := m.offer(question.In(lang), answers...)
 	menu.Text, menu.asksToLeave = text, true
+}
+
+// leavingTask says what becomes of an open task that the learner leaves.
+func (m *menusModel) leavingTask(keepsNodes bool) (question kit.Text, text string) {
+	lang := m.common.Lang
+	switch {
+	case !keepsNodes:
+		return i18n.LeaveTaskConfirm, i18n.LeaveDiscards.In(lang)
+	case !m.step.Current().Builds:
+		return i18n.LeaveTaskConfirm, i18n.LeaveTaskRestores.In(lang)
+	case m.step.Breach() != kit.Text{}:
+		return i18n.LeaveBuildingConfirm, i18n.LeaveKeepsBreach.In(lang)
+	case !m.step.own.keepsSettings():
+		return i18n.LeaveBuildingConfirm, i18n.LeaveLosesSettings.In(lang)
+	}
+	return i18n.LeaveBuildingConfirm, i18n.LeaveBuildingResumes.In(lang)
 }

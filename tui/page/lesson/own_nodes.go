@@ -55,12 +55,15 @@ func (o *ownNodes) areRestored() bool { return o.start.From.Exists() }
 
 func (o ownStart) areKept() bool { return o.history != nil }
 
-// beginsFinished reports whether the lab starts after the lesson's last step.
-func (o *ownNodes) beginsFinished() bool { return o.areKept() && o.history.IsFinished(o.start) }
+func (o ownStart) keepsSettings() bool { return o.areKept() && o.history.KeepsSettings() }
 
-// haveBegunTask reports whether the running nodes have been through the lesson's task.
-func (o *ownNodes) haveBegunTask() bool {
-	return o.areKept() && o.run.session.(kept.Session).HasBegunTask()
+// started tells the step machine how far the nodes of a new lab have got.
+func (o *ownNodes) started() step.Started {
+	if !o.areKept() {
+		return step.Started{}
+	}
+	s := o.run.session.(kept.Session)
+	return step.Started{IsFinished: o.history.IsFinished(o.start), IsUsed: s.HasBegunTask(), IsBuilding: s.IsBuilding()}
 }
 
 // starter returns the function that starts the lesson's lab in the background.
@@ -262,6 +265,9 @@ func (o *ownNodes) showOrigin() {
 		text = i18n.NodesNew.In(lang)
 	case kept.AsLeft:
 		text = i18n.NodesKept.In(lang)
+		if o.started().IsBuilding {
+			text = i18n.TaskResumed.In(lang)
+		}
 	case kept.Interrupted:
 		text = fmt.Sprintf(i18n.NodesInterrupted.In(lang), savedAt(from))
 	case kept.Replayed:
