@@ -70,12 +70,10 @@ func (l *learner) checkpoint() kit.Exercise {
 }
 
 // leaveAndResume comes back an hour later.
-func (l *learner) leaveAndResume() { l.leaveFor(time.Hour) }
-
-func (l *learner) leaveFor(absence time.Duration) {
+func (l *learner) leaveAndResume() {
 	ex := l.checkpoint()
 	l.must(l.Close())
-	time.Sleep(absence)
+	time.Sleep(time.Hour)
 	l.open(ex)
 }
 
