@@ -129,6 +129,13 @@ func TestStartScreenSuggestsTheNextStage(t *testing.T) {
 			}
 		}
 		sendMsg(s.Model, page.OpenStartScreen)
+		if practice := d.Sections[len(d.Sections)-1]; practice.AwaitsTask(s.lessonList) {
+			s.press("b")
+			s.wantText("┌─ " + d.Title.En)
+			skipped := state.Attempt{Lesson: practice.Steps[0].Lesson.ID, IsTask: true, Result: state.Skipped}
+			must(t, s.diskStore.RecordAttempt(skipped))
+			sendMsg(s.Model, page.OpenStartScreen)
+		}
 	}
 	s.wantText("▸ x  Challenges")
 }

@@ -23,10 +23,11 @@ func (m *StartScreen) documentsEntry() (e menuEntry, done int) {
 	return withProgress(e, done, len(routes)), done
 }
 
-// isDone reports whether a document has no steps left that can run here.
+// isDone reports whether a document has no steps left that can run here, and awaits no task.
 func (m *StartScreen) isDone(d walkthrough.Document) bool {
 	for _, s := range d.Sections {
-		if passed, runnable := s.Progress(m.learner); passed < runnable {
+		passed, runnable := s.Progress(m.learner)
+		if passed < runnable || s.AwaitsTask(m.learner) {
 			return false
 		}
 	}
