@@ -19,8 +19,14 @@ func arrangeLesson() kit.Exercise {
 		ID: ArrangeID, Chapter: ChapterID,
 		Needs:    []lab.Capability{lab.CanFault},
 		Topology: func() lab.Topology { return replkit.With(lab.OneToMany(2), replkit.NoReplPings()) },
+		Begin:    defaultRefusal().runNow,
 		Steps:    slices.Concat(starAndTreeSteps(), detachAndSwitchSteps(), laggingReplicaSteps()),
 	}
+}
+
+// defaultRefusal must run before the learner can change replica-read-only.
+func defaultRefusal() rehearsal {
+	return rehearsal{"default-refusal", holdsNow(expect.Fails(node3, "READONLY", emptyWrite()...))}
 }
 
 func starAndTreeSteps() []kit.Step {
@@ -30,7 +36,12 @@ func starAndTreeSteps() []kit.Step {
 			Needs:    psyncNeeds(node2, node3),
 			Look:     []kit.Cmd{infoLines(node1, "replication", "lag")},
 			Messages: []kit.Messages{kit.See(message.Ack).WithRepeats().First(2)},
-			Checks:   []kit.Check{expect.Replicas(node1, 2)},
+			Checks: []kit.Check{
+				backedBy(expectAcknowledged(node2), expectAcknowledged(node3), expect.Replicas(node1, 2),
+					expectAckEachSecond(node2), expectAckEachSecond(node3), silentReplica().beforeTurn()).
+					Named("node-1 gets a heartbeat from node-2 and node-3 every second",
+						"node-1 每秒都收到 node-2 和 node-3 的心跳"),
+			},
 		},
 		{
 			Name:     "star",
@@ -43,10 +54,14 @@ func starAndTreeSteps() []kit.Step {
 			Name:  "tree",
 			Needs: append(psyncNeeds(node2), expect.Running(node3)),
 			Commands: []kit.Cmd{
-				cli(node3, "slaveof {host:node-2} {port:node-2}"), cli(node1, "set hello tree"),
+				cli(node3, "slaveof {host:node-2} {port:node-2}"), kit.AtLab("wait 1s"), cli(node1, "set hello tree"),
 			},
 			Messages: []kit.Messages{kit.See(message.Write)},
-			Checks:   []kit.Check{expect.Follows(node3, node2), expect.Get(node3, "hello", "tree")},
+			Checks: []kit.Check{
+				backedBy(expect.Follows(node3, node2), expectUnlisted(node3, node1)).
+					Named("node-3 replicates node-2, and node-1 sends it nothing", "node-3 复制 node-2，node-1 不再向它发送写入"),
+				expect.Get(node3, "hello", "tree"),
+			},
 		},
 	}
 }
@@ -64,7 +79,14 @@ func detachAndSwitchSteps() []kit.Step {
 			Commands: []kit.Cmd{
 				cli(node3, "set stray 1"), cli(node3, "slaveof no one"), cli(node3, "get hello"), cli(node3, "set stray 1"),
 			},
-			Checks: []kit.Check{expect.Role(node3, "master"), expect.Get(node3, "stray", "1")},
+			Checks: []kit.Check{
+				backedBy(expect.Role(node3, "master"), expectUnlisted(node3, node1), expectUnlisted(node3, node2)).
+					Named("node-3 is a master, and gets no writes from node-1 or node-2",
+						"node-3 是主节点，不再收到 node-1 或 node-2 的写入"),
+				backedBy(expect.Get(node3, "stray", "1"), hasHello, checkOf(defaultRefusal().judge)).
+					Named("node-3 was read-only, keeps hello, and now has stray 1",
+						"node-3 原先只读，现在保留着 hello，stray 为 1"),
+			},
 		},
 		{
 			Name:     "switch",
@@ -74,7 +96,7 @@ func detachAndSwitchSteps() []kit.Step {
 			Commands: []kit.Cmd{cli(node3, slaveOf(node1)), waitForSync(), cli(node3, "get stray")},
 			Look:     []kit.Cmd{cli(node3, "set stray 2")},
 			Messages: []kit.Messages{kit.See(message.PSync, message.Snapshot).Of(node3)},
-			Checks:   []kit.Check{expect.Follows(node3, node1), expect.NoKey(node3, "stray")},
+			Checks:   []kit.Check{expect.Follows(node3, node1), expectReplacedData(node3)},
 		},
 	}
 }
@@ -97,8 +119,11 @@ func laggingReplicaSteps() []kit.Step {
 			Checks: []kit.Check{
 				link.expectMadeAndHealed(),
 				expect.Both(expectReconnect(node3), expectReconnect(node2)).
-					Named("node-2 and node-3 have got a partial resync from node-1", "node-2 和 node-3 都从 node-1 完成了部分复制"),
-				expect.Get(node3, "hello", "again"),
+					Named("node-2 and node-3 have got a partial resync from node-1",
+						"node-2 和 node-3 都从 node-1 完成了部分复制"),
+				backedBy(expect.Get(node3, "hello", "again"), expect.InSync(node3, node1), expectNoRunIDInPSync(node3)).
+					Named(`node-3 has the offset of node-1, and GET hello returns "again"`,
+						`node-3 的偏移量与 node-1 相同，GET hello 得到 "again"`),
 			},
 		},
 		{
@@ -107,8 +132,13 @@ func laggingReplicaSteps() []kit.Step {
 			Commands: []kit.Cmd{
 				link.command(), cli(node1, "set hello newest"), cli(node3, "get hello"),
 			},
-			Look:   []kit.Cmd{infoLines(node1, "replication", "offset")},
-			Checks: []kit.Check{link.expectMade(), expectOffsetBehind(node3, node1)},
+			Look: []kit.Cmd{infoLines(node1, "replication", "offset")},
+			Checks: []kit.Check{
+				link.expectMade(),
+				backedBy(expectOffsetBehind(node3, node1), expectNothingMoreAcknowledged(node3), expectServesGet(node3)).
+					Named("node-3 has a lower offset than node-1, and still serves reads",
+						"node-3 的偏移量落后于 node-1，但仍可读取"),
+			},
 		},
 		{
 			Name:  "min-replicas",
@@ -122,7 +152,10 @@ func laggingReplicaSteps() []kit.Step {
 			Checks: []kit.Check{
 				expect.Both(expect.Config(node1, "min-slaves-to-write", "2"), expect.Config(node1, "min-slaves-max-lag", "2")).
 					Named("node-1 needs two replicas with a lag of at most 2 s", "node-1 要求有两个延迟不超过 2 秒的从节点"),
-				expect.Refused(node1, "NOREPLICAS"),
+				backedBy(expect.Refused(node1, "NOREPLICAS"),
+					writeWithEnoughReplicas().beforeTurn(), expectLagOver(node3, 2), expectServesGet(node1)).
+					Named("node-1 has refused a write with NOREPLICAS, because node-3 lags",
+						"node-3 延迟过大，node-1 用 NOREPLICAS 拒绝了写入"),
 			},
 		},
 	}

@@ -3,6 +3,7 @@ package documents
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/redis/go-redis/v9"
 
@@ -48,13 +49,13 @@ func replicationSteps() []kit.Step {
 				program.Each(3, program.Server("node-$i")),
 			},
 			Look:   []kit.Cmd{cli(node1, "info replication")},
-			Checks: []kit.Check{expect.Follows(node2, node1), expect.Follows(node3, node1)},
+			Checks: []kit.Check{expectListedReplica(node2), expectListedReplica(node3)},
 		},
 		{
 			Name:     "write",
 			Needs:    masterAndReplicas(allRun),
 			Commands: []kit.Cmd{cli(node1, "set name king"), cli(node2, "get name"), cli(node3, "get name")},
-			Checks:   []kit.Check{expectAnyKey(node1), expectCopy(node2, node1), expectCopy(node3, node1)},
+			Checks:   []kit.Check{expectAnyKey(node1), expectReadableCopy(node2), expectReadableCopy(node3)},
 		},
 		{
 			Name: "read-only",
@@ -63,9 +64,23 @@ func replicationSteps() []kit.Step {
 			Allowed:  kit.Allow("refuses"),
 			Answer:   expect.Shown(expect.If(refused, "refuses")),
 			Commands: []kit.Cmd{cli(node2, "set name queen")},
-			Checks:   []kit.Check{refused, expectCopy(node2, node1)},
+			Checks: []kit.Check{
+				backedBy(refused, writeOnReplica().beforeTurn()).
+					Named("a node has refused your write with READONLY, and no other node gets it",
+						"有节点用 READONLY 拒绝了你的写入，其他节点也收不到它"),
+				expectCopy(node2, node1),
+			},
 		},
 	}
+}
+
+// expectListedReplica expects both ends to report a replica's link to node-1.
+func expectListedReplica(replica string) kit.Check {
+	return backedBy(expect.Follows(replica, node1), expectAcknowledged(replica))
+}
+
+func expectReadableCopy(replica string) kit.Check {
+	return backedBy(expectCopy(replica, node1), expectServesGet(replica))
 }
 
 // needTrueCopies needs the running replicas to have the data of node-1.
@@ -105,24 +120,17 @@ func replicaFailureSteps() []kit.Step {
 			Answer:   expect.Answer("missing", expect.If(expectCopy(dead.String(), node1), "copied")),
 			Commands: []kit.Cmd{program.Server(dead.String()), waitForSync(), cli(dead.String(), "get city")},
 			Messages: []kit.Messages{kit.See(message.PSync).Of(dead.String())},
-			Checks:   []kit.Check{expect.Follows(dead.String(), node1), expectCopy(dead.String(), node1)},
+			Checks: []kit.Check{
+				expect.Follows(dead.String(), node1),
+				backedBy(expectCopy(dead.String(), node1), expectOnlyMissingWrites(dead.String())).
+					Named(dead.String()+" has got what it missed from node-1", dead.String()+" 从 node-1 补齐了错过的数据"),
+			},
 		},
 	}
 }
 
 // passwordStep: one replica has the master's password and one hasn't. Later steps need both passwords cleared.
 func passwordStep() kit.Step {
-	hasPassword := expect.That("node-3 has had a password to log in to node-1", "node-3 设置过能登录 node-1 的密码",
-		func(ctx context.Context, r *kit.Run) (string, error) {
-			password, err := expect.ConfigValue(ctx, r, node3, "masterauth")
-			if err != nil {
-				return "", err
-			}
-			required, err := expect.ConfigValue(ctx, r, node1, "requirepass")
-			isLockedOut := redis.HasErrorPrefix(err, "NOAUTH") // then the lab can't compare the two
-			isRight := password != "" && (password == required || isLockedOut)
-			return "", expect.ErrorIf(r, !isRight, "its masterauth isn't that password", "它的 masterauth 不是这个密码")
-		})
 	linked := []kit.Need{replkit.NeedLogins, needOneMaster(node1, 0), copiesNode1(node2), copiesNode1(node3)}
 	return kit.Step{
 		Name:       "password",
@@ -132,21 +140,66 @@ func passwordStep() kit.Step {
 			cli(node1, "config set requirepass secret"),
 			cli(node3, "config set masterauth secret"),
 			cli(node1, "-a secret client kill type replica"),
-			kit.AtLab("wait 2s"),
+			waitForSync(),
 			kit.AtLab("cat node-2/redis.log | grep NOAUTH | tail -n 1"),
 			cli(node1, `-a secret config set requirepass ""`),
 			cli(node3, `config set masterauth ""`),
 		},
 		Checks: []kit.Check{
-			expect.Refused(node1, "NOAUTH").
-				Named("node-1 has refused a client without its password", "node-1 拒绝过没有密码的客户端"),
-			expectAtSomeTime(hasPassword),
+			backedBy(expect.Refused(node1, "NOAUTH"), expectLoggedRefusal(node2)).
+				Named("node-1 has refused node-2, whose log says NOAUTH", "node-1 拒绝过 node-2，后者的日志里有 NOAUTH"),
+			expectAtSomeTime(expectOnlyNode3LoggedIn()),
 			expect.Both(expect.Config(node1, "requirepass", ""), expect.Config(node3, "masterauth", "")).
 				Named("node-1 and node-3 have no passwords any more", "node-1 和 node-3 的密码都已清除"),
 			expect.Both(expect.Follows(node2, node1), expect.Follows(node3, node1)).
 				Named("node-2 and node-3 replicate node-1", "node-2 和 node-3 都在复制 node-1"),
 		},
 	}
+}
+
+// loggedRefusal returns the last line of a replica's log in which its master refuses a sync. Replicas also log that
+// error for REPLCONF, but go on after it.
+func loggedRefusal(r *kit.Run, replica string) string {
+	for _, line := range slices.Backward(r.Lab.MustNode(replica).Logs()) {
+		if strings.Contains(line, "NOAUTH") && !strings.Contains(line, "Non critical") {
+			return line
+		}
+	}
+	return ""
+}
+
+func expectLoggedRefusal(replica string) kit.Check {
+	read := func(_ context.Context, r *kit.Run) (string, error) { return loggedRefusal(r, replica), nil }
+	judge := func(r *kit.Run, before, now string) (string, error) {
+		return "", expect.ErrorIf(r, now == "" || now == before,
+			"the log of %s has no new refusal", "%s 的日志里没有新的拒绝记录", replica)
+	}
+	return expect.Compare(replica+" has logged a refusal", replica+" 的日志记下了拒绝", read, judge)
+}
+
+// expectOnlyNode3LoggedIn expects the state between setting the passwords and clearing them.
+func expectOnlyNode3LoggedIn() kit.Check {
+	const en, zh = "only node-3, with the password, could replicate node-1", "只有带着密码的 node-3 能复制 node-1"
+	return expect.That(en, zh, func(ctx context.Context, r *kit.Run) (string, error) {
+		password, err := expect.ConfigValue(ctx, r, node3, "masterauth")
+		if err != nil {
+			return "", err
+		}
+		required, err := expect.ConfigValue(ctx, r, node1, "requirepass")
+		isLockedOut := redis.HasErrorPrefix(err, "NOAUTH") // then the lab can't compare the two
+		isRight := password != "" && (password == required || isLockedOut)
+		if !isRight {
+			return "", r.Errorf("its masterauth isn't that password", "它的 masterauth 不是这个密码")
+		}
+		if seen, err := allOf(expect.LinkDown(node2), expect.LinkUp(node3)).Probe(ctx, r); err != nil {
+			return seen, err
+		}
+		if loggedRefusal(r, node2) == "" { // so far, it may only be reconnecting
+			return "", r.Errorf("node-2 hasn't been refused", "node-2 还没有被拒绝")
+		}
+		_, err = expect.Ask(ctx, r, node1, "AUTH", "not-"+password)
+		return "", expect.ErrorIf(r, err == nil, "node-1 accepts a wrong password", "node-1 接受错误的密码")
+	})
 }
 
 // needOpenMaster is for restored nodes: the lab's connections from before the password are gone, and new ones fail.
@@ -173,6 +226,7 @@ func unlessPasswordsAreSet(needs []kit.Need) kit.Need {
 
 func masterFailureSteps() []kit.Step {
 	write := newWriteOf("master-back", node2, "rome")
+	orphans := allOf(expect.LinkDown(node2), expect.LinkDown(node3))
 	return []kit.Step{
 		{
 			Name:     "master-stops",
@@ -180,7 +234,13 @@ func masterFailureSteps() []kit.Step {
 			Allowed:  kit.Allow("nobody"),
 			Answer:   expect.Answer("nobody", expect.If(expect.OneIsMaster(node2, node3), "replica")),
 			Commands: []kit.Cmd{kit.AtLab("stop " + node1), cli(node2, "get name"), cli(node2, "set name queen")},
-			Checks:   []kit.Check{expect.Down(node1), expect.LinkDown(node2), expect.LinkDown(node3), expectAnyKey(node2)},
+			Checks: []kit.Check{
+				backedBy(expect.Down(node1), expectSavedByStop(node1, node2)).
+					Named("node-1 is down, and a stop has saved its keys", "node-1 已不在运行，stop 保存了它的键"),
+				backedBy(orphans, refusalBy(node2, node3).once(afterEndOf(node1, orphans)), expectLongAfterEnd(node1)).
+					Named("node-2 and node-3 stay replicas, and take no writes", "node-2 和 node-3 仍是从节点，不接受写入"),
+				backedBy(expectAnyKey(node2), expectServesGet(node2)),
+			},
 		},
 		replicaRoutineStep(),
 		{
@@ -189,7 +249,11 @@ func masterFailureSteps() []kit.Step {
 			Needs:    masterAndReplicas(needOthersRunning(node1)),
 			Commands: []kit.Cmd{program.Server(node1), write.command()},
 			Look:     []kit.Cmd{cli(node3, "get name")},
-			Checks:   []kit.Check{write.check(), expectCopy(node2, node1), expectCopy(node3, node1)},
+			Checks: []kit.Check{
+				backedBy(write.check(), expectLoadedKeys(node1)).
+					Named("node-1 has the keys of its snapshot, and a new key or value", "node-1 上有快照里的键，还有新的键或值"),
+				expectCopy(node2, node1), expectCopy(node3, node1),
+			},
 		},
 	}
 }

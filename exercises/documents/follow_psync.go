@@ -19,7 +19,7 @@ func psyncLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: PSyncID, Chapter: ChapterID,
 		Topology: func() lab.Topology { return replkit.With(lab.OneToMany(2), replkit.NoReplPings()) },
-		Begin:    program.Unstarted("replicaof", node1, node2, node3),
+		Begin:    expect.Sequence(defaultBacklog().runNow, program.Unstarted("replicaof", node1, node2, node3)),
 		Steps:    slices.Concat(psyncRequestSteps(), psyncArgumentSteps(), fullResyncSteps(), partialResyncSteps()),
 	}
 }
@@ -37,7 +37,7 @@ func psyncRequestSteps() []kit.Step {
 				program.Server(node2),
 			},
 			Look:   []kit.Cmd{cli(node1, "info replication")},
-			Checks: []kit.Check{expect.Follows(node2, node1)},
+			Checks: []kit.Check{expectListedReplica(node2)},
 		},
 		{
 			Name:    "write",
@@ -52,13 +52,22 @@ func psyncRequestSteps() []kit.Step {
 				infoLines(node1, "commandstats", "cmdstat_get"),
 			},
 			Messages: []kit.Messages{kit.See(message.Write).To(node2)},
-			Checks:   []kit.Check{offsetGrows(), expect.InSync(node2, node1)},
+			Checks: []kit.Check{
+				backedBy(offsetGrows(), expectNoReadsPassedOn(node2)).
+					Named("node-1 has passed on a new write, and no read", "node-1 转发了新的写入，没有转发读取"),
+				backedBy(expectCaughtUp(node2), refusalBy(node2).beforeTurn()).
+					Named("node-2 has caught up with node-1, and takes no writes", "node-2 已追上 node-1，且不接受写入"),
+			},
 		},
 		{
 			Name:     "ask-all",
 			Needs:    psyncNeeds(node2),
 			Commands: []kit.Cmd{kit.At(node1, "PSYNC ? -1")},
-			Checks:   []kit.Check{expect.PSyncGot(node1, expect.FullResync)},
+			Checks: []kit.Check{
+				backedBy(expect.PSyncGot(node1, expect.FullResync), askForEverything().beforeTurn()).
+					Named("node-1 has answered your PSYNC with FULLRESYNC and a snapshot",
+						"node-1 用 FULLRESYNC 和快照回复了你的 PSYNC"),
+			},
 		},
 		{
 			Name:     "ask-rest",
@@ -66,7 +75,7 @@ func psyncRequestSteps() []kit.Step {
 			Needs:    psyncNeeds(node2),
 			Commands: []kit.Cmd{kit.At(node1, "PSYNC "+id.String()+" "+next.String())},
 			Look:     []kit.Cmd{infoLines(node1, "replication", "master_repl")},
-			Checks:   []kit.Check{expect.PSyncGot(node1, expect.PartialResync)},
+			Checks:   []kit.Check{backedBy(expect.PSyncGot(node1, expect.PartialResync), askForTheRest().beforeTurn())},
 		},
 	}
 }
@@ -94,7 +103,16 @@ func backlogStaysSmall(ctx context.Context, r *kit.Run) error {
 
 func writePastBacklog() kit.Cmd { return kit.AtLab("write " + node1 + " 200000") }
 
+// maxShrunkBacklog allows for real Redis, which frees its backlog in blocks of some 20 KB.
+const maxShrunkBacklog = 4 * replkit.MinBacklogBytes
+
+// defaultBacklog must run before the learner can change the setting.
+func defaultBacklog() rehearsal {
+	return rehearsal{"default-backlog", holdsNow(replkit.BacklogHasDefaultSize())}
+}
+
 func psyncArgumentSteps() []kit.Step {
+	dropsBytes := expect.Rises(node1, "replication", "repl_backlog_first_byte_offset", 1)
 	return []kit.Step{
 		{
 			Name:  "offset",
@@ -106,15 +124,21 @@ func psyncArgumentSteps() []kit.Step {
 			},
 			Messages: []kit.Messages{kit.See(message.Write).To(node2), kit.See(message.Ack).From(node2)},
 			Look:     []kit.Cmd{infoLines(node2, "replication", "slave_repl_offset")},
-			Checks:   []kit.Check{offsetGrows(), expect.InSync(node2, node1)},
+			Checks: []kit.Check{
+				expectOffsetGrowsByBytes(node2),
+				backedBy(expectAcknowledged(node2), expect.InSync(node2, node1)).
+					Named("node-2 has caught up, and has reported its offset to node-1",
+						"node-2 已追上，并向 node-1 报告了偏移量"),
+			},
 		},
 		{
 			Name:     "backlog",
 			Needs:    psyncNeeds(node2),
 			Commands: []kit.Cmd{cli(node1, shrinkBacklog), writePastBacklog(), infoLines(node1, "replication", "backlog")},
 			Checks: []kit.Check{
-				expect.Config(node1, "repl-backlog-size", "16384"),
-				expect.Rises(node1, "replication", "repl_backlog_first_byte_offset", 1).
+				backedBy(expect.Config(node1, "repl-backlog-size", "16384"), checkOf(defaultBacklog().judge)).
+					Named("the backlog of node-1 has shrunk from its default to 16 KB", "node-1 的积压缓冲区从默认值缩小到了 16 KB"),
+				backedBy(dropsBytes, expectBacklogUpToOffset(replkit.MinBacklogBytes, maxShrunkBacklog)).
 					Named("the backlog of node-1 has dropped its oldest bytes", "node-1 的积压缓冲区丢弃了最旧的字节"),
 			},
 		},
@@ -127,7 +151,12 @@ func psyncArgumentSteps() []kit.Step {
 			},
 			Look:     []kit.Cmd{infoLines(node1, "replication", "master_replid")},
 			Messages: []kit.Messages{kit.See(message.PSync).Of(node2)},
-			Checks:   []kit.Check{hasNewRunID(node2), expect.Follows(node2, node1), sharesHistory(node2, node1)},
+			Checks: []kit.Check{
+				hasNewRunID(node2), expect.Follows(node2, node1),
+				backedBy(sharesHistory(node2, node1), expectNoRunIDInPSync(node2)).
+					Named("node-2 has the replication ID of node-1, which isn't a run ID",
+						"node-2 的复制 ID 与 node-1 相同，它不是 run id"),
+			},
 		},
 	}
 }
@@ -153,8 +182,10 @@ func fullResyncSteps() []kit.Step {
 			Messages: []kit.Messages{kit.See(message.PSync, message.Snapshot).Of(node3)},
 			Checks: []kit.Check{
 				expect.Follows(node3, node1),
-				sharesHistory(node3, node1),
-				expect.NoKey(node3, "stray"),
+				backedBy(sharesHistory(node3, node1), askWithForeignID().beforeTurn()).
+					Named("a full resync has given node-3 the replication ID of node-1",
+						"node-3 经全量复制得到了 node-1 的复制 ID"),
+				expectReplacedData(node3),
 			},
 		},
 	}
@@ -166,9 +197,14 @@ func partialResyncSteps() []kit.Step {
 	beforeTheStep := []expect.Case{ // for a learner who has promoted node-2 early
 		expect.If(expect.Info(node2, "stats", "sync_full", "0"), "partial"), expect.If(expect.Follows(node3, node2), "full"),
 	}
-	sameHistory := expect.Both(expect.Follows(node3, node2), sharesHistory(node3, node2)).
-		Named("node-3 replicates node-2, with its replication ID", "node-3 复制 node-2，且复制 ID 与它相同")
+	hasContinued := expect.ReplicaResynced(node3, node2, expect.PartialResync)
+	sameHistory := expect.Both(expect.Follows(node3, node2), sharesHistory(node3, node2))
 	sameHistory.Begin = expect.StoreSyncs(node2)
+	showsSecondID := allOf(expectMaster(node2), checkOf(func(ctx context.Context, r *kit.Run) error {
+		_, err := expect.Field(ctx, r, node2, "replication", "master_replid2")
+		return err
+	})).In(expect.SyncWithin)
+	isAfterPromotion := afterEndOf(node1, expect.Role(node2, "master"), hasContinued)
 	return []kit.Step{
 		{
 			Name:     "reconnect",
@@ -176,7 +212,10 @@ func partialResyncSteps() []kit.Step {
 			Commands: []kit.Cmd{cli(node1, "client kill type replica")},
 			Messages: []kit.Messages{kit.See(message.PSync)},
 			Look:     counters,
-			Checks:   []kit.Check{expectReconnect(node2), expectReconnect(node3)},
+			Checks: []kit.Check{
+				backedBy(expectReconnect(node2), expectCaughtUp(node2)),
+				backedBy(expectReconnect(node3), expectCaughtUp(node3)),
+			},
 		},
 		{
 			Name:       "short-break",
@@ -189,8 +228,9 @@ func partialResyncSteps() []kit.Step {
 			Look:       counters,
 			Checks: []kit.Check{
 				expect.Both(expectResync(node2, node1, expect.PartialResync), hasNewRunID(node2)).
-					Named("node-2 has restarted, and got a partial resync from node-1", "node-2 已重启，并从 node-1 完成了部分复制"),
-				expectNewWriteOn(node2),
+					Named("node-2 has restarted, and got a partial resync from node-1",
+						"node-2 已重启，并从 node-1 完成了部分复制"),
+				backedBy(expectNewWriteOn(node2), expectCopy(node2, node1)),
 			},
 		},
 		{
@@ -201,7 +241,7 @@ func partialResyncSteps() []kit.Step {
 			Messages: []kit.Messages{kit.See(message.PSync, message.Snapshot).Of(node2)},
 			Look:     counters,
 			Checks: []kit.Check{
-				hasNewRunID(node2), expectResync(node2, node1, expect.FullResync), expect.InSync(node2, node1),
+				hasNewRunID(node2), expectResync(node2, node1, expect.FullResync), expectCaughtUp(node2),
 			},
 		},
 		{
@@ -212,8 +252,14 @@ func partialResyncSteps() []kit.Step {
 			Answer:     replkit.AnswerByResync(node3, node2, beforeTheStep...),
 			Commands:   []kit.Cmd{kit.AtLab("kill " + node1), cli(node2, "replicaof no one"), attach(node3, node2)},
 			Messages:   []kit.Messages{kit.See(message.PSync).Of(node3, node2)},
-			Look:       []kit.Cmd{infoLines(node2, "replication", "master_replid"), infoLines(node2, "stats", "sync_")},
-			Checks:     []kit.Check{expect.Down(node1), expectMaster(node2), sameHistory},
+			Look:       []kit.Cmd{infoLines(node2, "replication", "master_replid"), infoLines(node2, "stats", "partial_ok")},
+			Checks: []kit.Check{
+				expect.Down(node1),
+				backedBy(showsSecondID, expectSecondID(node2)).
+					Named("node-2 is a master, with a new ID beside the old one", "node-2 是主节点，换用新 ID 并保留了旧 ID"),
+				backedBy(sameHistory, askAheadOfPromotion(node2).once(isAfterPromotion)).
+					Named("node-3 replicates node-2, with its replication ID", "node-3 复制 node-2，且复制 ID 与它相同"),
+			},
 		},
 	}
 }

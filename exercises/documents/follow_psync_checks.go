@@ -105,6 +105,22 @@ func offsetGrows() kit.Check {
 		Named("node-1 has passed on a new write", "node-1 转发了新的写入")
 }
 
+func expectOffsetGrowsByBytes(replica string) kit.Check {
+	return backedBy(offsetGrows(), expectOffsetCountsBytes(replica)).
+		Named("the offset of node-1 has grown by the bytes sent to "+replica, "node-1 的偏移量增加了发给 "+replica+" 的字节数")
+}
+
+// expectCaughtUp expects a replica to have both the offset and the data of node-1.
+func expectCaughtUp(replica string) kit.Check {
+	return backedBy(expect.InSync(replica, node1), expectCopy(replica, node1))
+}
+
+// expectReplacedData expects a replica to have the data of node-1 in place of its own.
+func expectReplacedData(replica string) kit.Check {
+	return backedBy(expect.NoKey(replica, "stray"), expectCopy(replica, node1)).
+		Named(replica+" has no key stray, only the data of node-1", replica+" 上没有键 stray，只有 node-1 的数据")
+}
+
 // hasNewRunID expects a node to have started during the step. The node may be down when the step begins.
 func hasNewRunID(node string) kit.Check {
 	read := func(ctx context.Context, r *kit.Run) (string, error) {
