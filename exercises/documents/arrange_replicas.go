@@ -135,7 +135,8 @@ func laggingReplicaSteps() []kit.Step {
 			Look: []kit.Cmd{infoLines(node1, "replication", "offset")},
 			Checks: []kit.Check{
 				link.expectMade(),
-				backedBy(expectOffsetBehind(node3, node1), expectNothingMoreAcknowledged(node3), expectServesGet(node3)).
+				backedBy(expectOffsetBehind(node3, node1),
+					expectNothingMoreAcknowledged(node3), expectServesGet(node3)).
 					Named("node-3 has a lower offset than node-1, and still serves reads",
 						"node-3 的偏移量落后于 node-1，但仍可读取"),
 			},

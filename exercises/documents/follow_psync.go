@@ -252,7 +252,10 @@ func partialResyncSteps() []kit.Step {
 			Answer:     replkit.AnswerByResync(node3, node2, beforeTheStep...),
 			Commands:   []kit.Cmd{kit.AtLab("kill " + node1), cli(node2, "replicaof no one"), attach(node3, node2)},
 			Messages:   []kit.Messages{kit.See(message.PSync).Of(node3, node2)},
-			Look:       []kit.Cmd{infoLines(node2, "replication", "master_replid"), infoLines(node2, "stats", "partial_ok")},
+			Look: []kit.Cmd{
+				infoLines(node2, "replication", "master_replid"),
+				infoLines(node2, "stats", "partial_ok"), // askAheadOfPromotion adds to the other counters
+			},
 			Checks: []kit.Check{
 				expect.Down(node1),
 				backedBy(showsSecondID, expectSecondID(node2)).

@@ -65,7 +65,7 @@ func linesAbout(ctx context.Context, r *kit.Run, replica string) ([]listedReplic
 	}), err
 }
 
-// expectAcknowledged expects node-1 to list a replica with a recent heartbeat, and with the offset that the replica has.
+// expectAcknowledged expects node-1 to list a replica with a recent heartbeat, and with that replica's offset.
 func expectAcknowledged(replica string) kit.Check {
 	name := kit.Textf("%s has reported its offset to node-1", "%s 向 node-1 报告了自己的偏移量", replica)
 	return expect.That(name.En, name.Zh, func(ctx context.Context, r *kit.Run) (string, error) {
@@ -265,8 +265,8 @@ func expectFilesOfStart(node string) kit.Check {
 			return r.Errorf("%s has written no log", "%s 没有写日志", node)
 		}
 		pid, _ := os.ReadFile(filepath.Join(n.Dir(), "redis.pid")) // it may be missing
-		// A container counts its processes anew.
-		isTheLabs := strings.TrimSpace(string(pid)) == strconv.Itoa(os.Getpid()) && r.Lab.Backend().Capabilities().Record
+		isOnThisHost := r.Lab.Backend().Capabilities().Record      // a container numbers its processes anew
+		isTheLabs := isOnThisHost && strings.TrimSpace(string(pid)) == strconv.Itoa(os.Getpid())
 		return expect.ErrorIf(r, isTheLabs, "the pidfile names the lab's own process", "pidfile 里写的是实验环境自己的进程")
 	})
 }

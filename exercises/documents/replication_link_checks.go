@@ -14,8 +14,8 @@ import (
 	"redislab/lab/message"
 )
 
-// These checks judge what node-1 and a replica send each other. They are for backedBy, and hold where the lab can't read
-// the links, as in containers. So each one backs a check that asks the nodes.
+// These checks judge what node-1 and a replica send each other. They are for backedBy, and hold where the lab can't
+// read the links, as in containers. So each one backs a check that asks the nodes.
 
 // linkTap keeps the latest messages of some kinds between node-1 and a replica.
 type linkTap struct {

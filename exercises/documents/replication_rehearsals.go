@@ -53,8 +53,9 @@ type rehearsal struct {
 
 // rehearsalResult is how a rehearsal has ended.
 type rehearsalResult struct {
-	IsPending bool
-	Failure   kit.Text // empty if it went as taught
+	IsPending  bool
+	IsRetrying bool
+	Failure    kit.Text // empty if it went as taught
 }
 
 func (h rehearsal) result() kit.Key[rehearsalResult] {
@@ -92,9 +93,22 @@ func (h rehearsal) judge(_ context.Context, r *kit.Run) error {
 	return expect.ErrorIf(r, result.Failure.En != "", "when the lab tried: %s", "实验环境尝试时：%s", result.Failure)
 }
 
-// beforeTurn returns a check for backedBy that rehearses before the learner's turn.
+// beforeTurn returns a check for backedBy that rehearses before the learner's turn. After a failure it tries again
+// whenever the backed check holds, since the cause may be a setting that the learner has repaired.
 func (h rehearsal) beforeTurn() kit.Check {
-	c := checkOf(h.judge)
+	c := checkOf(func(ctx context.Context, r *kit.Run) error {
+		err, result := h.judge(ctx, r), h.result().Or(r, rehearsalResult{})
+		if err != nil && !result.IsRetrying {
+			result.IsRetrying = true
+			h.result().Set(r, result)
+			r.Background(func(ctx context.Context) {
+				if r.Sleep(ctx, time.Second) == nil {
+					h.run(ctx, r)
+				}
+			})
+		}
+		return err
+	})
 	c.Begin = h.runNow
 	return c
 }
