@@ -18,10 +18,14 @@ import (
 // ClientOptions returns go-redis options for a client of the node. end is the client's name on the lab's network: ClientEnd, or a name
 // that starts with "client-". The client doesn't retry, so its first answer counts. It obeys contexts and, besides HELLO, sends only what
 // the caller asks for. It waits as long for an answer as go-redis does by default.
-func (n *Node) ClientOptions(end string) *redis.Options {
+//
+// The options have the password that the node has started with, or the one that has been saved in its file since.
+func (n *Node) ClientOptions(end string) *redis.Options { return n.clientOptions(end, n.password()) }
+
+func (n *Node) clientOptions(end, password string) *redis.Options {
 	return goredis.WithMinimalOptions(&redis.Options{
 		Addr:                  n.Addr(),
-		Password:              n.spec.Password(),
+		Password:              password,
 		Dialer:                n.lab.dialerFollowing(end, n),
 		MaxRetries:            -1,
 		ContextTimeoutEnabled: true,
@@ -53,7 +57,8 @@ func (n *Node) Client(opts ...func(*redis.Options)) *redis.Client {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.client == nil {
-		o := n.ClientOptions(ClientEnd)
+		o := n.clientOptions(ClientEnd, n.passwordAtStart())
+		o.CredentialsProvider = func() (user, password string) { return "", n.password() }
 		o.Dialer = n.loan.dialer(o.Dialer)
 		if n.spec.Cluster { // MoveSlots may use a connection for each open slot
 			o.PoolSize = cmp.Or(o.PoolSize, max(maxOpenSlots, 10*runtime.GOMAXPROCS(0)))
@@ -117,25 +122,38 @@ func (l *Lab) SentinelAddrs() []string {
 
 // FailoverOptions returns options for a go-redis FailoverClient with the given name on the lab's network. The client is told only the
 // sentinels that are running. It doesn't retry, so its first answer counts, as with ClientOptions. To start as a service would, set
-// SentinelAddrs to [Lab.AllSentinelAddrs].
+// SentinelAddrs to [Lab.AllSentinelAddrs]. The passwords of nodes and sentinels are as in [Node.ClientOptions].
 func (l *Lab) FailoverOptions(end, master string) *redis.FailoverOptions {
-	addrs, password := l.SentinelAddrs(), ""
-	for _, n := range l.Sentinels() {
-		for _, w := range n.planned().Watches {
-			if m := l.Node(w.Master); w.Name == master && m != nil {
-				password = m.spec.Password()
-			}
-		}
-	}
+	addrs := l.SentinelAddrs()
 	if l.inBubble() && len(addrs) > 1 {
 		// go-redis would ask several sentinels at once and wait for a lock meanwhile, which stops simulated time. The first one tells it
 		// about the others.
 		addrs = addrs[:1]
 	}
 	return goredis.WithMinimalOptions(&redis.FailoverOptions{
-		MasterName: master, SentinelAddrs: addrs, Password: password, Dialer: l.dialerFollowing(end, l.Sentinels()...),
+		MasterName: master, SentinelAddrs: addrs, Dialer: l.dialerFollowing(end, l.Sentinels()...),
+		Password: passwordOf(l.nodesWatchedAs(master)), SentinelPassword: passwordOf(l.Sentinels()),
 		MaxRetries: -1, ContextTimeoutEnabled: true, PoolSize: l.poolSize(),
 	})
+}
+
+// nodesWatchedAs returns the nodes that may be the master with this name, beginning with the topology's.
+func (l *Lab) nodesWatchedAs(name string) []*Node {
+	first := ""
+	for _, n := range l.Sentinels() {
+		for _, w := range n.planned().Watches {
+			if w.Name == name {
+				first = w.Master
+			}
+		}
+	}
+	ids := []string{first}
+	for _, g := range l.Topology().Groups() {
+		if slices.Contains(g.Nodes, first) {
+			ids = append(ids, g.Nodes...)
+		}
+	}
+	return slices.DeleteFunc(lists.Map(ids, l.Node), func(n *Node) bool { return n == nil })
 }
 
 // MasterAddr returns the address that the first sentinel to answer gives for the named master.
@@ -164,7 +182,7 @@ func (l *Lab) ClusterOptions(end string) *redis.ClusterOptions {
 	o.TLSConfig = l.TLSConfig() // the Dialer does TLS, but go-redis takes the TLS ports from CLUSTER SHARDS only if this is set
 	for _, n := range l.seedNodes() {
 		if n.State() == StateUp {
-			o.Addrs, o.Password = append(o.Addrs, n.Addr()), n.spec.Password()
+			o.Addrs, o.Password = append(o.Addrs, n.Addr()), n.password()
 		}
 	}
 	o.Addrs, o.Dialer = append(o.Addrs, service...), dial

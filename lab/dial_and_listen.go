@@ -179,9 +179,11 @@ func (l *Lab) tlsClient(conn net.Conn, config *tls.Config) tlsConn {
 }
 
 // firstLoginConn returns a new connection from the lab itself to the node, with the password of the node's spec.
-func (n *Node) firstLoginConn() *adminconn.Conn {
+func (n *Node) firstLoginConn() *adminconn.Conn { return n.connWith(n.spec.Password()) }
+
+func (n *Node) connWith(password string) *adminconn.Conn {
 	dial := func(ctx context.Context) (net.Conn, error) { return n.lab.dial(ctx, LabEnd, n.Addr()) }
-	return adminconn.New(dial, n.spec.Password())
+	return adminconn.New(dial, password)
 }
 
 // TLSConfig returns the configuration for clients that dial the nodes themselves. Without [WithTLS] it returns nil.

@@ -129,7 +129,7 @@ func (h endpointHost) CheckRole(ctx context.Context, id string) (addr string, _ 
 	dial := func(ctx context.Context) (net.Conn, error) {
 		return h.lab.dial(census.AsLab(ctx), view.EndpointEnd, addr)
 	}
-	conn := adminconn.New(dial, n.spec.Password())
+	conn := adminconn.New(dial, n.passwordAtStart())
 	defer conn.Close()
 	replies, err := conn.Do(ctx, []string{"PING"}, []string{"INFO", "replication"})
 	if err != nil || replies[0].Err() != nil || view.ParseInfo(replies[1].Text)["role"] != "master" {

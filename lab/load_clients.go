@@ -78,7 +78,8 @@ func (h loadHost) sentinelClient(g dataGroup, reads bool) *redis.Client {
 	sentinels := slices.DeleteFunc(l.Sentinels(), func(n *Node) bool { return !slices.Contains(g.Sentinels, n.ID()) })
 	if !l.backend.Capabilities().SimulatedTime {
 		return o.FailoverClient(g.Name, func(fo *redis.FailoverOptions) {
-			fo.ReplicaOnly, fo.ReadTimeout, fo.Password, fo.SentinelAddrs = reads, load.RequestTimeout, master.spec.Password(), lists.Map(sentinels, (*Node).Addr)
+			fo.ReplicaOnly, fo.ReadTimeout = reads, load.RequestTimeout
+			fo.SentinelAddrs, fo.SentinelPassword = lists.Map(sentinels, (*Node).Addr), passwordOf(sentinels)
 			fo.Dialer = asLab(fo.Dialer)
 			fo.PoolSize = simPoolSize // after that many failed dials, go-redis dials only once per real second
 		})
@@ -112,7 +113,7 @@ func (h loadHost) clusterClient(reads bool) *redis.ClusterClient {
 		}
 		if len(co.Addrs) == 0 {
 			for _, m := range l.seedNodes() {
-				co.Addrs, co.Password = append(co.Addrs, m.Addr()), m.spec.Password()
+				co.Addrs, co.Password = append(co.Addrs, m.Addr()), m.password()
 			}
 		}
 	})

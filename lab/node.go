@@ -37,7 +37,8 @@ type Node struct {
 	client *redis.Client
 	loan   clientLoan
 
-	laterClient laterClient
+	laterClient   laterClient
+	startPassword atomic.Pointer[string] // see passwordAtStart
 
 	savedConfig atomic.Pointer[string] // see SavedConfig
 	logLevel    expect.HighestLevel

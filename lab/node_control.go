@@ -97,12 +97,14 @@ func (n *Node) startInstance(ctx context.Context, options []string) error {
 
 func (n *Node) beginLaunch(options []string) (spec LaunchSpec, generation int) {
 	generation, fresh := n.process.BeginLaunch()
-	conf, settings := n.conf(), n.startSettings(options)
+	conf, config, ownOptions := n.conf(), n.readConfig(), options
 	image := n.startImage
 	n.startImage = nil
 	if image != nil {
-		settings = nodeconf.ParseSettings(image.Config, nil)
+		config, ownOptions = image.Config, nil
 	}
+	settings := nodeconf.ParseSettings(config, ownOptions)
+	n.startPassword.Store(new(n.passwordIn(config, ownOptions)))
 	n.writeAccess.Launched(fresh && image == nil && !dataFolder(n, settings).HasFiles())
 	n.logLevel.Note(conf.LogLevel(settings))
 	n.logFiles.Add(cmp.Or(logfile.Resolve(n.lab.dir, n.dir, settings["dir"], settings["logfile"]), n.defaultLogFile()))

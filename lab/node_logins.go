@@ -9,16 +9,21 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab/internal/adminconn"
+	"redislab/lab/internal/lists"
 	"redislab/node/config/confline"
 	"redislab/node/resp"
 )
 
 // adminConn returns a new connection from the lab itself to the node. It also logs in with a password that was set
 // after the lab's start.
-func (n *Node) adminConn() *adminconn.Conn { return n.firstLoginConn().OrLogInWith(n.knownLogins) }
+func (n *Node) adminConn() *adminconn.Conn {
+	return n.connWith(n.passwordAtStart()).OrLogInWith(n.knownLogins)
+}
 
 // readerConn is like adminConn for commands that only read. It also looks for a user who may run them.
-func (n *Node) readerConn() *adminconn.Conn { return n.firstLoginConn().FollowLogins(n.knownLogins) }
+func (n *Node) readerConn() *adminconn.Conn {
+	return n.connWith(n.passwordAtStart()).FollowLogins(n.knownLogins)
+}
 
 // loggedInNode is a node for the lab's commands that act as a client, such as reshard.
 type loggedInNode struct {
@@ -28,7 +33,7 @@ type loggedInNode struct {
 
 // loggedIn asks the node only if its password may have changed.
 func (n *Node) loggedIn() loggedInNode {
-	first := adminconn.Login{Password: n.spec.Password()}
+	first := adminconn.Login{Password: n.passwordAtStart()}
 	isOther := func(login adminconn.Login) bool { return login != first }
 	setsPassword := func(t TypedLine) bool { return strings.Contains(strings.ToLower(t.Line), "requirepass") }
 	mayDiffer := slices.ContainsFunc(n.knownLogins(), isOther) || slices.ContainsFunc(n.lab.Scenario().Lines, setsPassword)
@@ -47,7 +52,7 @@ func (n loggedInNode) Login() adminconn.Login { return n.login }
 
 // Client is [Node.Client] with the login. It ignores options.
 func (n loggedInNode) Client(...func(*redis.Options)) *redis.Client {
-	if n.login == (adminconn.Login{Password: n.spec.Password()}) {
+	if n.login == (adminconn.Login{Password: n.passwordAtStart()}) {
 		return n.Node.Client()
 	}
 	c, generation := &n.laterClient, n.process.Status().Generation
@@ -93,8 +98,12 @@ func (n *Node) knownLogins() []adminconn.Login {
 
 // loginsInFile returns the logins of the node's configuration file, later lines first.
 func (n *Node) loginsInFile() (logins []adminconn.Login) {
-	for line := range confline.All(n.readConfig()) {
+	config := n.readConfig()
+	for line := range confline.All(config) {
 		logins = append(logins, adminconn.LoginsIn(line.Words)...)
+	}
+	if password := n.passwordIn(config, nil); password != "" { // the file may have only its hash
+		logins = lists.AppendNew(logins, adminconn.Login{Password: password})
 	}
 	slices.Reverse(logins)
 	return logins
