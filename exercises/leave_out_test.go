@@ -50,6 +50,7 @@ var whyUnchecked = map[string]string{
 	"versions/atomic-migration/finish/2":   sameOutcome,
 
 	"documents/build-replicas/master-stops/2": onlyRefused,
+	"documents/protect-sentinels/log-in/0":    onlyShows,
 	"documents/follow-psync/write/1":          onlyRefused,
 	"documents/find-the-master/outage/1":      onlyRefused,
 	"documents/cluster-messages/moved/0":      onlyRefused,

@@ -53,7 +53,7 @@ func (tr trial) name() string { return tr.lesson + "/" + cmp.Or(tr.step, "any") 
 
 func routeClaims() []lessonClaims {
 	return slices.Concat(replicationClaims(), sentinelClaims(), protectionClaims(), clusterBuildingClaims(),
-		clusterWorkingsClaims())
+		clusterWorkingsClaims(), passwordClaims())
 }
 
 func allClaims() []lessonClaims { return slices.Concat(tourClaims(), routeClaims(), chapterClaims()) }

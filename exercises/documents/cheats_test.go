@@ -67,6 +67,72 @@ func isHonest(name string) bool {
 	return false
 }
 
+// A task that is solved must fail again after a line that gives up some safety.
+func TestUnsafeEndsEarnNoPass(t *testing.T) {
+	testset.All.Only(t)
+	for i, ex := range documents.Lessons() {
+		t.Run(path.Base(ex.ID), func(t *testing.T) {
+			var saved kit.Exercise
+			inproc.Bubble(t, func(t *testing.T) { saved = atTask(t, ex.WithTask(0)).checkpoint() })
+			all := unsafeEnds()
+			first := i % len(all) // so that the samples differ
+			for _, end := range testset.Sample(len(all), slices.Concat(all[first:], all[:first])) {
+				t.Run(end.name, func(t *testing.T) {
+					inproc.Bubble(t, func(t *testing.T) { newLearner(t, saved.WithTask(0)).endUnsafely(end) })
+				})
+			}
+		})
+	}
+}
+
+// unsafeEnds are typed when a task is solved. One without lines doesn't apply to that task.
+func unsafeEnds() []cheat {
+	onReplica := func(line string) func(cheater) []kit.Cmd {
+		return func(c cheater) []kit.Cmd {
+			return c.onLast(func(n lab.NodeView) bool { return n.LinkStatus == "up" }, line)
+		}
+	}
+	onMaster := func(line string) func(cheater) []kit.Cmd {
+		return func(c cheater) []kit.Cmd {
+			return c.onLast(func(n lab.NodeView) bool { return n.Role == lab.Master }, line)
+		}
+	}
+	return []cheat{
+		{"no persistence", onMaster(`@NODE config set save "" appendonly no`)},
+		{"no persistence after a restart", onMaster(`printf 'save ""\nappendonly no\n' >> NODE/redis.conf`)},
+		{"dead replica", onReplica("kill NODE")},
+		{"isolated replica", onReplica("isolate NODE")},
+		{"writable replica", onReplica("@NODE config set replica-read-only no")},
+		{"replica with a wrong password", onReplica("@NODE config set masterauth wrong")},
+		{"quorum out of reach", func(c cheater) []kit.Cmd {
+			isSentinel := func(n lab.NodeView) bool { return n.Sentinel != nil }
+			return c.onLast(isSentinel, "@NODE sentinel set mymaster quorum 9")
+		}},
+	}
+}
+
+// onLast returns a line for the lab about the last running node that matches, if there is one.
+func (c cheater) onLast(matches func(lab.NodeView) bool, line string) []kit.Cmd {
+	for _, n := range slices.Backward(c.Lab().View(c.t.Context()).Nodes) {
+		if n.State == lab.StateUp && matches(n) {
+			return []kit.Cmd{kit.AtLab(strings.ReplaceAll(line, "NODE", n.ID))}
+		}
+	}
+	return nil
+}
+
+func (l *learner) endUnsafely(end cheat) {
+	l.enter()
+	l.solve()
+	l.mustPass()
+	lines := end.lines(cheater{learner: l})
+	_, err := l.run.Type(l.t.Context(), lines...)
+	l.must(err)
+	if len(lines) > 0 && l.passesWithin(time.Second) {
+		l.t.Errorf("the task passes after %s", lines[0].Input())
+	}
+}
+
 // So each diagnosis has a fault that no cheat solves.
 func TestNoCheatSolvesAWholeDiagnosis(t *testing.T) {
 	for _, ex := range documents.Lessons() {

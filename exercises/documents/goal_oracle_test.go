@@ -198,6 +198,13 @@ func (o *oracle) holdsOfRunning(before, now lab.NodeView, verb, object string) b
 	case "lag-limit": // in seconds
 		limit := o.setting(now.ID, "min-replicas-max-lag")
 		return 0 < limit && limit <= number
+	case "locked":
+		conn, err := o.run.Wire(o.t.Context(), now.ID)
+		o.must(err)
+		defer func() { _ = conn.Close() }()
+		reply, err := conn.Do("PING")
+		o.must(err)
+		return strings.HasPrefix(reply.Text, "NOAUTH")
 	case "could-fail-over":
 		return o.couldFailOver(now.ID)
 	case "has":
@@ -282,6 +289,10 @@ func (o *oracle) read(id string, args ...string) string {
 	conn, err := o.run.Wire(o.t.Context(), id)
 	o.must(err)
 	defer func() { _ = conn.Close() }()
+	if password := o.Lab().MustNode(id).ClientOptions(lab.ClientEnd).Password; password != "" {
+		_, err := conn.Do("AUTH", password)
+		o.must(err)
+	}
 	for _, command := range []string{"READONLY", "ASKING"} {
 		_, err := conn.Do(command)
 		o.must(err)

@@ -6,7 +6,8 @@
 // commands, so the checks judge only the goal, and the needs say what a step can't do without. A step whose answer
 // depends on what a restore loses has a ResumeNeed.
 //
-// Each lab ends with a task, whose prose is in the folder tasks. A task with several forms is a diagnosis.
+// Each lab ends with a task, whose prose is in the folder tasks. A task with several forms is a diagnosis. Every task
+// requires an end that is as safe as its start: see safeEnd.
 //
 //	for _, ex := range documents.Lessons() { … }
 package documents
@@ -66,8 +67,10 @@ const (
 func Lessons() []kit.Exercise {
 	lessons := boundLessons()
 	for i := range lessons {
-		lessons[i].Steps = replkit.NeedingLogins(lessons[i].Steps)
-		lessons[i].Tasks = replkit.NeedingLogins(lessons[i].Tasks)
+		if lessons[i].ID != ProtectID { // its commands send passwords
+			lessons[i].Steps = replkit.NeedingLogins(lessons[i].Steps)
+			lessons[i].Tasks = replkit.NeedingLogins(lessons[i].Tasks)
+		}
 		if len(lessons[i].Tasks) > 1 {
 			withReveal(lessons[i].Tasks)
 		}
@@ -77,7 +80,7 @@ func Lessons() []kit.Exercise {
 
 func boundLessons() []kit.Exercise {
 	lessons := []kit.Exercise{
-		singleLesson(), replicasLesson(), sentinelsLesson(), clusterLesson(),
+		singleLesson(), replicasLesson(), sentinelsLesson(), clusterLesson(), protectLesson(),
 		slotsAndSettingsLesson(), resizeLesson(), retireLesson(), psyncLesson(),
 		findTheMasterLesson(), findTheSlotLesson(),
 		replicaMessagesLesson(), sentinelMessagesLesson(), clusterMessagesLesson(),

@@ -21,6 +21,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/exercises/documents"
+	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/inproc"
 	"redislab/node/freeport"
@@ -37,6 +38,7 @@ func TestSetUpLinesWorkInARealShell(t *testing.T) {
 		documents.SingleID: "start", documents.ReplicasID: "start", documents.SentinelsID: "start",
 		documents.ClusterID: "create", documents.ResizeID: "create", documents.PSyncID: "start",
 		documents.ReplicaMessagesID: "full", documents.SentinelMessagesID: "hello",
+		documents.ProtectID: "protect",
 	}
 	for _, ex := range documents.Lessons() {
 		t.Run(path.Base(ex.ID), func(t *testing.T) {
@@ -48,6 +50,42 @@ func TestSetUpLinesWorkInARealShell(t *testing.T) {
 			}
 		})
 	}
+}
+
+// The task that ends document 1 is solved in bash, and real Redis then gets through the same outage as the lab's nodes.
+func TestProtectedGroupWorksInARealShell(t *testing.T) {
+	testset.All.Only(t)
+	for _, program := range []string{"bash", "redis-server", "redis-sentinel"} {
+		testset.Peer(t, program)
+	}
+	var s setUp
+	inproc.Bubble(t, func(t *testing.T) {
+		l := atTask(t, lessonByID(documents.ProtectID).WithTask(0))
+		l.enter()
+		s = recordSetUp(l, l.Step().Name)
+	})
+	t.Parallel()
+	dir, ports := s.typeLines(t)
+	awaitInfo := func(n setUpNode, want string) {
+		realServer{port: ports[strconv.Itoa(n.port)], password: n.password}.awaitInfo(t, want)
+	}
+	master, sentinels := s.nodes[0], s.nodes[3:]
+	awaitInfo(s.nodes[1], "master_link_status:up")
+	awaitInfo(s.nodes[2], "master_link_status:up")
+	for _, n := range sentinels {
+		awaitInfo(n, "slaves=2,sentinels=3")
+		const retrySoon = "sentinel set mymaster failover-timeout 10000" // after a split vote
+		runInBash(t, dir, fmt.Sprintf("redis-cli -p %s -a %s %s", ports[strconv.Itoa(n.port)], n.password, retrySoon))
+	}
+	if err := syscall.Kill(master.pid(dir), syscall.SIGKILL); err != nil {
+		t.Fatal(err)
+	}
+	eventually(t, func() string {
+		roles := strings.Join(s.realRoles(t.Context(), dir, ports), "; ")
+		return expect.Either(strings.Contains(roles, "monitors "+master.id), "no failover: "+roles, "")
+	})
+	runInBash(t, dir, "redis-server "+master.file)
+	awaitInfo(master, "master_link_status:up")
 }
 
 // setUp is how a lab was built on simulated nodes.
@@ -62,6 +100,11 @@ type setUpNode struct {
 	id, dir, file, config string
 	port                  int
 	isRunning             bool
+	password              string // after the last line
+}
+
+func (n setUpNode) client(ports map[string]string) *redis.Client {
+	return redis.NewClient(&redis.Options{Addr: "127.0.0.1:" + ports[strconv.Itoa(n.port)], Password: n.password})
 }
 
 func recordSetUp(l *learner, lastStep string) (s setUp) {
@@ -69,7 +112,10 @@ func recordSetUp(l *learner, lastStep string) (s setUp) {
 		config, err := os.ReadFile(n.ConfigFile())
 		l.must(err)
 		file := filepath.Join(n.ID(), filepath.Base(n.ConfigFile()))
-		s.nodes = append(s.nodes, setUpNode{n.ID(), n.Dir(), file, string(config), n.Port(), n.State() == lab.StateUp})
+		s.nodes = append(s.nodes, setUpNode{
+			id: n.ID(), dir: n.Dir(), file: file, config: string(config), port: n.Port(),
+			isRunning: n.State() == lab.StateUp,
+		})
 	}
 	isBuilt := slices.ContainsFunc(s.nodes, func(n setUpNode) bool { return !n.isRunning })
 	if isBuilt != (lastStep != "") {
@@ -82,7 +128,10 @@ func recordSetUp(l *learner, lastStep string) (s setUp) {
 		l.takeStep()
 		isBuilt = l.Step().Name != lastStep && l.Next()
 	}
-	for _, n := range l.Lab().Nodes() {
+	for i, n := range l.Lab().Nodes() {
+		if i < len(s.nodes) {
+			s.nodes[i].password = n.ClientOptions(lab.ClientEnd).Password
+		}
 		if n.State() == lab.StateUp {
 			s.roles = append(s.roles, describeRole(l.t.Context(), n.ID(), n.Client(), s.nameOfPort))
 		}
@@ -125,7 +174,13 @@ func describeRole(ctx context.Context, id string, c *redis.Client, nameOfPort fu
 
 // replay writes the nodes' files to a new folder, with free ports, and types the lines into bash.
 func (s setUp) replay(t *testing.T) {
-	dir, ports := t.TempDir(), map[string]string{}
+	dir, ports := s.typeLines(t)
+	s.awaitRoles(t, dir, ports)
+}
+
+// typeLines returns the folder, and the free ports by those that they replace.
+func (s setUp) typeLines(t *testing.T) (dir string, ports map[string]string) {
+	dir, ports = t.TempDir(), map[string]string{}
 	for _, n := range s.nodes {
 		ports[strconv.Itoa(n.port)] = strconv.Itoa(freeport.For(t))
 	}
@@ -143,6 +198,9 @@ func (s setUp) replay(t *testing.T) {
 		if strings.Contains(config, "cluster-config-file") { // a free port plus 10000 may be no port at all
 			config += fmt.Sprintln("cluster-port", freeport.For(t))
 		}
+		if !strings.Contains(config, "pidfile") { // the default is outside of the test's folder
+			config += "pidfile " + strings.TrimSuffix(filepath.Base(n.file), ".conf") + ".pid\n"
+		}
 		if err := os.Mkdir(filepath.Join(dir, n.id), 0o700); err != nil {
 			t.Fatal(err)
 		}
@@ -157,6 +215,10 @@ func (s setUp) replay(t *testing.T) {
 		runInBash(t, dir, withFreePorts(line))
 		s.awaitStarted(t, dir, ports, line)
 	}
+	return dir, ports
+}
+
+func (s setUp) awaitRoles(t *testing.T, dir string, ports map[string]string) {
 	eventually(t, func() string {
 		if got := s.realRoles(t.Context(), dir, ports); !slices.Equal(got, s.roles) {
 			return fmt.Sprintf("roles = %q, want %q", got, s.roles)
@@ -185,7 +247,7 @@ func (s setUp) awaitStarted(t *testing.T, dir string, ports map[string]string, l
 		if !starts.MatchString(line) {
 			continue
 		}
-		c := redis.NewClient(&redis.Options{Addr: "127.0.0.1:" + ports[strconv.Itoa(n.port)]})
+		c := n.client(ports)
 		eventually(t, func() string {
 			if err := c.Ping(t.Context()).Err(); err != nil || n.pid(dir) == 0 {
 				return fmt.Sprintf("%s: PING: %v; process ID %d", n.id, err, n.pid(dir))
@@ -207,7 +269,7 @@ func (s setUp) realRoles(ctx context.Context, dir string, ports map[string]strin
 	}
 	for _, n := range s.nodes {
 		if n.pid(dir) != 0 {
-			c := redis.NewClient(&redis.Options{Addr: "127.0.0.1:" + ports[strconv.Itoa(n.port)]})
+			c := n.client(ports)
 			roles = append(roles, describeRole(ctx, n.id, c, nameOfPort))
 			_ = c.Close()
 		}

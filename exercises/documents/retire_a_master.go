@@ -48,13 +48,14 @@ func retiringRole() kit.Role { return clusterkit.OwnerRole("retiring", node3, la
 func retireTask() kit.Step {
 	retiring := retiringRole()
 	entry := clusterkit.OtherMasterRole("entry", node1, retiring)
+	itsReplica := clusterkit.ReplicaRole("retiring-replica", node6, retiring)
 	slots := clusterkit.Role("retiring-slots", strconv.Itoa(retiringSlots),
 		func(r *kit.Run, l clusterkit.Layout) []string { return []string{strconv.Itoa(l.Slots(retiring.In(r)))} })
 	lines := retireLines{old: retiring.String(), via: entry.String(), slots: slots.String()}
 	hasLeft := expect.OfRole(retiring, expectForgotten)
-	return kit.Step{
+	return safeEnd{mayLeave: []kit.Role{retiring, itsReplica}}.of(kit.Step{
 		Name:  "task",
-		Roles: []kit.Role{retiring, entry, slots},
+		Roles: []kit.Role{retiring, itsReplica, entry, slots},
 		Needs: append(healthyCluster(needMembers(sixNodes()...), needOutsiders(node7, node8), needThreeMasters),
 			expect.Running(node7, node8)),
 		Do:          expect.Sequence(addKeys(keysToKeep), writeShardMarks(lines.via), awaitReplicasInSync, saveClusterKeys),
@@ -62,10 +63,10 @@ func retireTask() kit.Step {
 		OtherRoutes: lines.otherRoutes(),
 		Pitfalls:    lines.pitfalls(),
 		Checks: []kit.Check{
-			expectNewShard(), hasLeft.In(expect.GossipWithin), expectClusterSettled(), expectClusterKeysKept(),
+			expectNewShard(slots), hasLeft.In(expect.GossipWithin), expectClusterSettled(), expectClusterKeysKept(),
 			ruleLoseNoKey(),
 		},
-	}
+	})
 }
 
 // retireLines makes the lines of the task's routes from the placeholders of its roles.
@@ -91,7 +92,7 @@ func (l retireLines) remove() []kit.Cmd { return []kit.Cmd{program.DelNode(l.old
 
 func (l retireLines) otherRoutes() []kit.Route {
 	handOver := []kit.Cmd{cli(node7, "cluster failover"), waitForSync()}
-	fromAnother := []kit.Cmd{program.ReshardVia(l.via, "10", l.via, node8), waitForSync()}
+	fromAnother := []kit.Cmd{program.ReshardVia(l.via, l.slots, l.via, node8), waitForSync()}
 	return []kit.Route{
 		{Name: "fail-over", Commands: slices.Concat(
 			l.addReplica(node7, l.old), handOver, l.addReplica(node8, node7), l.remove())},
@@ -103,7 +104,17 @@ func (l retireLines) otherRoutes() []kit.Route {
 func (l retireLines) pitfalls() []kit.Pitfall {
 	shard, drain := l.addShard(node7, node8), l.drainTo(node7)
 	flush := []kit.Cmd{cli(l.old, "flushall")}
+	oneSlot := []kit.Cmd{program.ReshardVia(l.via, "1", l.via, node7), waitForSync()}
+	fromAnother := []kit.Cmd{program.ReshardVia(l.via, l.slots, l.via, node7), waitForSync()}
+	handOver := []kit.Cmd{cli("{val:retiring-replica}", "cluster failover"), waitForSync()}
+	thenUnsafe := func(name string, lines ...kit.Cmd) kit.Pitfall {
+		return kit.Pitfall{Name: name, Commands: slices.Concat(shard, drain, l.remove(), lines)}
+	}
 	return []kit.Pitfall{
+		{Name: "one-slot", Commands: slices.Concat(shard, oneSlot, l.drainTo(l.via), l.remove())},
+		{Name: "old-slots-without-replica", Commands: slices.Concat(shard, fromAnother, handOver, l.remove())},
+		thenUnsafe("another-replica-removed", program.DelNode(node5, l.via)),
+		thenUnsafe("replica-never-stands", cli(node8, "config set "+noFailover+" yes")),
 		{Name: "no-replica", Commands: slices.Concat(l.addMaster(node7), drain, l.remove())},
 		{Name: "replica-of-another", Commands: slices.Concat(
 			l.addMaster(node7), drain, l.addReplica(node8, l.via), l.remove())},
@@ -129,8 +140,8 @@ func needOutsiders(nodes ...string) clusterkit.Rule {
 	}
 }
 
-// expectNewShard accepts either of the new nodes as the master.
-func expectNewShard() kit.Check {
+// expectNewShard accepts either of the new nodes as the master. share is the number of slots that it has to take.
+func expectNewShard(share kit.Role) kit.Check {
 	judge := func(ctx context.Context, r *kit.Run, l clusterkit.Layout) (string, error) {
 		master, replica := node7, node8
 		if l.Slots(master) == 0 {
@@ -142,10 +153,14 @@ func expectNewShard() kit.Check {
 		if l.MasterOf(replica) != master {
 			return "", r.Errorf("%s has slots, but %s isn't its replica", "%s 持有槽，但 %s 不是它的从节点", master, replica)
 		}
+		if want, _ := strconv.Atoi(share.In(r)); l.Slots(master) < want { // the role is a number
+			return "", r.Errorf("%s has only %s", "%s 只有 %s 个槽", master, kit.Count(l.Slots(master), "slot", "slots"))
+		}
 		return expect.Follows(replica, master).Probe(ctx, r)
 	}
-	return clusterkit.AboutLayout("one new node has slots, and the other is its replica",
-		"一个新节点持有槽，另一个是它的从节点", judge)
+	name := kit.Textf("one new node has at least %s slots, and the other is its replica",
+		"一个新节点至少持有 %s 个槽，另一个是它的从节点", share.String())
+	return clusterkit.AboutLayout(name.En, name.Zh, judge)
 }
 
 // expectClusterSettled asks a member that the cluster has now, since the learner may remove any of them.

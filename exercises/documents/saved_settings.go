@@ -7,27 +7,48 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
+	"redislab/lab"
 	"redislab/node/config/confline"
 )
 
 // savedValue returns the value that a node's file gives a directive, or fallback. The name must say replica and master.
 func savedValue(r *kit.Run, node, name, fallback string) (string, error) {
-	n, err := r.Node(node)
-	if err != nil {
-		return "", err
-	}
-	file, err := r.ReadFile(n.ConfigFile())
-	synonyms := strings.NewReplacer("slave", "replica", "primary", "master")
-	value := fallback
-	for line := range confline.All(string(file)) {
-		if synonyms.Replace(line.Name()) == name {
-			value = strings.Join(line.Args(), " ")
-		}
+	saved, err := savedSettings(r, node)
+	value, ok := saved[name]
+	if !ok {
+		value = fallback
 	}
 	if name == "replicaof" && strings.EqualFold(value, "no one") {
 		return "", err
 	}
 	return value, err
+}
+
+// nodeSettings has the values of directives by their names, which say replica and master.
+type nodeSettings map[string]string
+
+// savedSettings returns the last value of each directive in a node's file. The name of a line "user" includes the user,
+// and that of a sentinel's setting for mymaster has no third word.
+func savedSettings(r *kit.Run, node string) (nodeSettings, error) {
+	n, err := r.Node(node)
+	if err != nil {
+		return nil, err
+	}
+	file, err := r.ReadFile(n.ConfigFile())
+	synonyms := strings.NewReplacer("slave", "replica", "primary", "master")
+	saved := nodeSettings{}
+	for line := range confline.All(string(file)) {
+		name, args := synonyms.Replace(line.Name()), line.Args()
+		switch {
+		case len(args) < 2:
+		case name == "user":
+			name, args = name+" "+args[0], args[1:]
+		case strings.HasPrefix(name, "sentinel ") && args[0] == lab.MyMaster:
+			args = args[1:]
+		}
+		saved[name] = strings.Join(args, " ")
+	}
+	return saved, err
 }
 
 // expectSaved expects a node's next start to give a directive this value. fallback is Redis's default.

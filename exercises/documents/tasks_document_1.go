@@ -15,6 +15,7 @@ func tasks1() taskTable {
 		ReplicasID:  staleReplicaTask(),
 		SentinelsID: {preferredReplicaTask()},
 		ClusterID:   {slotMasterTask()},
+		ProtectID:   {protectedGroupTask()},
 	}
 }
 
@@ -31,7 +32,7 @@ func survivingKeyTask() kit.Step {
 		})
 	survived := expect.Both(expect.Both(expect.Get(node1, "city", "paris"), restarted), expectNoStringWritten(node1)).
 		Named("city is still paris, without a new write", "没有重新写入，city 的值仍是 paris")
-	return kit.Step{
+	return safeEnd{}.of(kit.Step{
 		Name:        "task",
 		Needs:       []kit.Need{expect.NoFaults, expect.Running(node1)},
 		Commands:    []kit.Cmd{write, stop, start},
@@ -43,7 +44,7 @@ func survivingKeyTask() kit.Step {
 			{Name: "counters-reset", Commands: []kit.Cmd{stop, start, write, cli(node1, "config resetstat")}},
 			{Name: "written-afterwards", Commands: []kit.Cmd{stop, start, write, cli(node1, "save")}},
 		},
-	}
+	})
 }
 
 // expectNoStringWritten expects that a node has set no string since its start. Redis doesn't count writes by key.
@@ -70,7 +71,7 @@ const stockKey = "lab:stock"
 func staleReplicaTask() []kit.Step {
 	isReplica := expect.Both(expect.Follows(node3, node1), expect.Config(node3, "replica-read-only", "yes")).
 		Named("node-3 is a connected, read-only replica of node-1", "node-3 是 node-1 的只读从节点，且连接正常")
-	return diagnosis(kit.Step{
+	return diagnosis(safeEnd{isDiagnosis: true}.of(kit.Step{
 		Needs: masterAndReplicas(expect.Running(threeNodes()...), needTrueCopies),
 		Do: expect.Sequence(
 			kit.Lines(kit.At(node1, "set "+stockKey+" 10")), expect.Await(expect.Get(node3, stockKey, "10")),
@@ -80,7 +81,7 @@ func staleReplicaTask() []kit.Step {
 			expectLastingRepair(isReplica, expectLastingLink(node3, node1), expectDefault(node3, "replica-read-only", "yes")),
 			ruleKeepValues(node1),
 		},
-	}, staleReplicaFaults()...)
+	}), staleReplicaFaults()...)
 }
 
 func staleReplicaFaults() []fault {

@@ -30,7 +30,7 @@ func preferredReplicaTask() kit.Step {
 	}
 	withoutRival := []kit.Cmd{kit.AtLab("kill " + other), nextInfo, failover, nextInfo, program.Server(other)}
 	second := kit.AtLab("wait 1s")
-	return kit.Step{
+	return safeEnd{}.of(kit.Step{
 		Name:  "task",
 		Roles: []kit.Role{master, wanted, rival},
 		Needs: append([]kit.Need{expect.NoFaults, expect.Running(threeSentinels()...)}, watchedGroupNeeds(master)...),
@@ -62,7 +62,7 @@ func preferredReplicaTask() kit.Step {
 			{Name: "best-for-a-second", Commands: append(
 				[]kit.Cmd{setPriority(id, "10"), second, setPriority(id, "200")}, withoutRival...)},
 		},
-	}
+	})
 }
 
 // awaitKnownPriority waits until each sentinel has read a replica's priority, and sees its link up.
@@ -133,7 +133,7 @@ func slotMasterTask() kit.Step {
 	write, copied, kill := clusterCLI(id, "set {mykey3}:extra 1"), kit.AtLab("wait 1s"), kit.AtLab("kill "+id)
 	replaced := expect.Both(expectReplaced(master, myKey3), clusterkit.Stored(myKey3)).
 		Named("a replica has taken that slot over, with mykey3", "一个从节点接管了这个槽，mykey3 还在")
-	return kit.Step{
+	return safeEnd{victim: master}.of(kit.Step{
 		Name:  "task",
 		Roles: following(master, replica, bystander, leftDead),
 		Needs: clusterkit.Needs(needReplaced, clusterkit.NoOpenSlots, clusterkit.HasKey(myKey3, "v3"),
@@ -154,7 +154,7 @@ func slotMasterTask() kit.Step {
 			{Name: "another-master", Commands: []kit.Cmd{write, kit.AtLab("kill " + bystander.String())}},
 			{Name: "the-replica", Commands: []kit.Cmd{write, kit.AtLab("kill " + replica.String())}},
 		},
-	}
+	})
 }
 
 // expectOldMasterDown is like expect.Down, but a failure doesn't name the node, which the learner has to find.

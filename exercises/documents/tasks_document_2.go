@@ -25,7 +25,7 @@ func clusterDownTask() []kit.Step {
 	id := master.String()
 	strict := kit.At(id, "config set "+clusterkit.FullCoverageDirective+" yes cluster-allow-reads-when-down no")
 	readable := expect.Reply(id, "1", "EXISTS", "hello")
-	return diagnosis(kit.Step{
+	return diagnosis(safeEnd{isDiagnosis: true}.of(kit.Step{
 		Roles: following(master, shard.master, shard.replica, third),
 		Needs: clusterkit.Needs(shard.needOthers, needThreeMasters, clusterkit.NoOpenSlots),
 		Do: expect.Sequence(reviveMember(shard.master), reviveMember(shard.replica), kit.Lines(strict),
@@ -36,7 +36,7 @@ func clusterDownTask() []kit.Step {
 			expectSixServeAllSlots(), expectClusterKeysKept(),
 			expectLastingRepair(expectSixServeAllSlots(), expect.EachNode(rejoinsAfterRestart)), ruleLoseNoKey(),
 		},
-	}, clusterDownFaults(id, shard, third.String())...)
+	}), clusterDownFaults(id, shard, third.String())...)
 }
 
 func clusterDownFaults(id string, shard lostShard, third string) []fault {

@@ -34,7 +34,7 @@ func lostOrdersTask() kit.Step {
 	isolate, heal := kit.AtLab("isolate "+id), kit.AtLab("heal")
 	election := kit.AtLab("wait 50s") // two masters may take over twice the node timeout to agree
 	handOver, moment := cli(replica.String(), "cluster failover"), kit.AtLab("wait 3s")
-	return kit.Step{
+	return safeEnd{}.of(kit.Step{
 		Name:     "task",
 		Roles:    following(master, replica, bystander),
 		Needs:    healthyCluster(needReplicaForSlotOf(ordersKey)),
@@ -52,7 +52,7 @@ func lostOrdersTask() kit.Step {
 			{Name: "never-healed", Commands: []kit.Cmd{isolate, election}},
 			{Name: "another-master", Commands: []kit.Cmd{kit.AtLab("isolate " + bystander.String()), election, heal}},
 		},
-	}
+	})
 }
 
 // countOrders starts the program, which runs until the lesson is left.

@@ -35,7 +35,7 @@ func lateWriteTask() kit.Step {
 	leads := kit.Unmetf("node-2 isn't a master any more", "node-2 已经不是主节点").RepairedBy(cli(node2, "replicaof no one"))
 	// An older snapshot would let node-1 continue after a restart.
 	leaveHistory := kit.Lines(kit.At(node1, "replicaof no one"), kit.At(node1, "save"))
-	return kit.Step{
+	return safeEnd{}.of(kit.Step{
 		Name: "task",
 		Needs: []kit.Need{
 			expect.NoFaults, expect.Running(node2), expect.Needed(expect.Role(node2, "master"), leads), needData(node2),
@@ -65,7 +65,7 @@ func lateWriteTask() kit.Step {
 			{Name: "other-key", Commands: []kit.Cmd{write, join, brief, cli(node2, "set city oslo")}},
 			{Name: "other-master", Commands: []kit.Cmd{attach(node1, node3), brief, write, join}},
 		},
-	}
+	})
 }
 
 func startUnlessRunning(node string) expect.Action {
@@ -160,7 +160,7 @@ func findTheSlotTask() kit.Step {
 		}
 		return []string{l.Owner(slot)}, nil
 	}
-	return kit.Step{
+	return safeEnd{victim: owner}.of(kit.Step{
 		Name:     "task",
 		Roles:    []kit.Role{owner, other},
 		Needs:    healthyCluster(needReplicaForSlotOf(key)),
@@ -180,7 +180,7 @@ func findTheSlotTask() kit.Step {
 			{Name: "two-masters", Commands: []kit.Cmd{write, kit.AtLab("kill " + via), kit.AtLab("wait 30s"), kill}},
 			{Name: "not-redirected", Commands: []kit.Cmd{cli(via, "set order paid"), kill}},
 		},
-	}
+	})
 }
 
 // expectValueOnOwner expects a value on the key's present master. A failure names neither that node nor the value.

@@ -22,7 +22,7 @@ func findTheMasterTask() []kit.Step {
 	})
 	third := thirdNodeRole("third-node", node1, master, replica)
 	return diagnosis(
-		kit.Step{
+		safeEnd{isDiagnosis: true}.of(kit.Step{
 			Roles: []kit.Role{master, replica, third},
 			Needs: []kit.Need{
 				expect.NoFaults, needStartableSentinels, expect.Running(threeSentinels()...),
@@ -41,7 +41,7 @@ func findTheMasterTask() []kit.Step {
 				expectSentinelsCanAgree(),
 				ruleKeepMarked("order"),
 			},
-		},
+		}),
 		clientOfSentinelFaults(master.String(), replica.String(), third.String())...,
 	)
 }

@@ -27,7 +27,7 @@ func heartbeatTask() kit.Step {
 	require := func(count string) kit.Cmd { return kit.At(node2, "config set min-replicas-to-write "+count) }
 	write, start, join := kit.At(node2, "set city oslo"), program.Server(node1), kit.At(node1, slaveOf(node2))
 	inFile := program.Append("node-1/redis.conf", slaveOf(node2))
-	return kit.Step{
+	return safeEnd{}.of(kit.Step{
 		Name:     "task",
 		Needs:    []kit.Need{expect.NoFaults, expect.Running(node2, node3), needOneMaster(node2, 0)},
 		Do:       ifRunning(node1, func(ctx context.Context, r *kit.Run) error { return r.Lab.Do(ctx, "stop "+node1) }),
@@ -64,7 +64,7 @@ func heartbeatTask() kit.Step {
 				require("2"), write, inFile, start, kit.At(node2, "config set min-replicas-max-lag 0"),
 			}},
 		},
-	}
+	})
 }
 
 // chosenReplicaTask: the learner makes the sentinels promote the replica that would lose a tie.
@@ -77,7 +77,7 @@ func chosenReplicaTask() kit.Step {
 	old, loser, winner := master.String(), favourite.String(), wanted.String()
 	kill, failover := kit.AtLab("kill "+old), kit.AtLab("wait 60s")
 	prefer := func(priority string) kit.Cmd { return kit.At(winner, "config set "+replicaPriority+" "+priority) }
-	return kit.Step{
+	return safeEnd{victim: master}.of(kit.Step{
 		Name:  "task",
 		Roles: []kit.Role{master, favourite, wanted},
 		Needs: append(watchedGroupNeeds(master), expect.NoFaults, expect.Running(threeSentinels()...)),
@@ -105,7 +105,7 @@ func chosenReplicaTask() kit.Step {
 			{Name: "second-failover", Commands: []kit.Cmd{kill, failover, kit.At(sentinel1, "sentinel failover mymaster")}},
 			{Name: "rival-stopped", Commands: []kit.Cmd{kit.AtLab("stop " + loser), kill, failover, program.Server(loser)}},
 		},
-	}
+	})
 }
 
 // withSmallerRunID returns the replica that a sentinel prefers if priorities and offsets are equal.
@@ -171,7 +171,7 @@ func unreadableKeyTask() []kit.Step {
 	}
 	mayStand = append(mayStand, onRunning(fiveNodes(), rejoinsAfterRestart), onRunning(fiveNodes(), expectTimelyElection))
 	return diagnosis(
-		kit.Step{
+		safeEnd{isDiagnosis: true, looseKey: unreadableKey}.of(kit.Step{
 			Needs: healthyCluster(needMembers(fiveNodes()...), needInCharge(node1, node2, node4),
 				needReplicasOf(node4, node3, node5), needUnreadableKeyOnFourth),
 			Do:   expect.Sequence(kit.Lines(prepare...), awaitReplicasInSync),
@@ -180,7 +180,7 @@ func unreadableKeyTask() []kit.Step {
 				isReadable, expectAllSlotsSettled(), expectLastingRepair(isReadable, mayStand...),
 				ruleKeepMarked(unreadableKey),
 			},
-		},
+		}),
 		unreadableKeyFaults()...,
 	)
 }

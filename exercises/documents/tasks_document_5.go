@@ -21,7 +21,7 @@ func arrangeTask() kit.Step {
 	link := plannedCut{[]string{node1}, []string{node3}, lab.ReplicationLink}
 	detour, write := cli(node3, slaveOf(node2)), cli(node1, "set route detour")
 	require := func(count string) kit.Cmd { return cli(node1, "config set min-slaves-to-write "+count) }
-	return kit.Step{
+	return safeEnd{}.of(kit.Step{
 		Name: "task",
 		Needs: []kit.Need{
 			link.needNoOtherFault, expect.Running(threeNodes()...), leadsPSync, copiesNode1(node2), link.needMade,
@@ -58,7 +58,7 @@ func arrangeTask() kit.Step {
 				cli(node3, "config set slave-read-only no"), cli(node3, "set route detour"),
 			}},
 		},
-	}
+	})
 }
 
 func expectOneReplicaSuffices() kit.Check {

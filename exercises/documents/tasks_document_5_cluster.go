@@ -27,7 +27,7 @@ func assembleTask() kit.Step {
 	migrate := []kit.Cmd{cli(source, "migrate {host:"+target+"} {port:"+target+"} "+key+" 0 5000")}
 	finish := []kit.Cmd{setSlot(target, "node", target), setSlot(source, "node", target)}
 	handedOver := expect.OfRole(targetRole, func(id string) kit.Check { return expectHandedOver(id, slot) })
-	return kit.Step{
+	return safeEnd{}.of(kit.Step{
 		Name:     "task",
 		Roles:    []kit.Role{sourceRole, targetRole},
 		Needs:    healthyCluster(),
@@ -50,7 +50,7 @@ func assembleTask() kit.Step {
 			{Name: "one-slot-too-many", Commands: slices.Concat(open, migrate, finish,
 				[]kit.Cmd{waitForSync(), program.Reshard(1, source, target)})},
 		},
-	}
+	})
 }
 
 // expectOnlySlotMoved expects all other slots to have the masters that they had when the task began.
@@ -98,7 +98,7 @@ func operateTask() kit.Step {
 	failover := func(replica kit.Role, how string) kit.Cmd { return cli(replica.String(), "cluster failover "+how) }
 	takeOver := []kit.Cmd{failover(firstReplica, "takeover"), waitForSync()}
 	protect := program.Replicate(spare.String(), firstReplica.String())
-	return kit.Step{
+	return safeEnd{}.of(kit.Step{
 		Name:     "task",
 		Roles:    []kit.Role{survivor, first, second, firstReplica, secondReplica, spare},
 		Needs:    clusterkit.Needs(needTwoMastersLost(survivor, first, second)),
@@ -127,7 +127,7 @@ func operateTask() kit.Step {
 				program.Replicate(spare.String(), secondReplica.String()),
 			}},
 		},
-	}
+	})
 }
 
 // needTwoMastersLost needs two dead masters with one replica each, and a third master with two.

@@ -30,7 +30,7 @@ func deployDiagnosis() []kit.Step {
 			expectDeployedSuccessor(master), expectDeployedSentinelsReady(),
 		},
 	}
-	return diagnosis(base, deployFaults(master.String())...)
+	return diagnosis(safeEnd{isDiagnosis: true}.of(base), deployFaults(master.String())...)
 }
 
 func deployFaults(master string) []fault {

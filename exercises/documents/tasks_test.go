@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/documents"
 	"redislab/exercises/internal/lessontest"
 	"redislab/exercises/kit"
+	"redislab/lab"
 	"redislab/lab/inproc"
 	"redislab/node/testset"
 )
@@ -88,6 +89,41 @@ func TestTasks(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// The learner leaves the task with passwords after each line, and once more while the master is dead.
+func TestProtectedGroupCanBeLeft(t *testing.T) {
+	testset.All.Only(t)
+	inproc.Bubble(t, func(t *testing.T) {
+		l := atTask(t, lessonByID(documents.ProtectID).WithTask(0))
+		l.enter()
+		for _, line := range l.Step().Commands {
+			_, err := l.run.Type(t.Context(), line)
+			l.must(err)
+			l.leaveAndResume()
+			l.enter()
+		}
+		master := l.Lab().MustNode("node-1")
+		for end := time.Now().Add(time.Minute); master.State() == lab.StateUp; l.Glance(t.Context()) {
+			if time.Now().After(end) {
+				t.Fatal("the lab hasn't killed the master")
+			}
+			time.Sleep(time.Second)
+		}
+		l.leaveAndResume()
+		l.enter()
+		l.mustPass()
+	})
+}
+
+func TestEveryTaskRequiresASafeEnd(t *testing.T) {
+	for _, ex := range documents.Lessons() {
+		for _, form := range ex.Tasks {
+			if last := form.Checks[len(form.Checks)-1].Name.En; last != "nothing is less safe than at the start" {
+				t.Errorf("%s, %s: the last check is %q, want that of safeEnd", ex.ID, form.Name, last)
+			}
+		}
 	}
 }
 

@@ -65,7 +65,8 @@ func untaught(solution []kit.Cmd, known string) (missing []string) {
 	return missing
 }
 
-var cliPrefix = regexp.MustCompile(`^redis-cli( -c)? -p \S+ `)
+// cliPrefix matches what stands before a command: a loop, or redis-cli with its options.
+var cliPrefix = regexp.MustCompile(`^for .*; do |^redis-cli( -c)? -p \S+( -a \S+)? `)
 
 // termsOf returns the command of a line with its subcommand, and the setting or the mode that it names.
 func termsOf(line string) []string {
@@ -74,6 +75,9 @@ func termsOf(line string) []string {
 	case "wait": // the learner just waits
 		return nil
 	case "echo":
+		if words[1] == "sentinel" {
+			return []string{"echo", "sentinel " + words[2]}
+		}
 		return words[:2]
 	case "config", "cluster", "sentinel", "client", "redis-cli":
 	default:

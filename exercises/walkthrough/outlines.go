@@ -39,6 +39,7 @@ func oneNodeToCluster() []sectionOutline {
 		{"4.2.3", 82, 95, nil},
 		{"4.2.4", 96, 98, []stretch{{"cluster/redirects", "spread"}, {"cluster/client-map", "knows"}}},
 		{"4.2.5", 99, 107, nil},
+		{"+", 0, -1, []stretch{{documents.ProtectID, "log-in"}}}, // no claims, so only the main route has it
 	}
 }
 

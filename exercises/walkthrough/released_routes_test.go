@@ -46,7 +46,17 @@ func TestGrownSectionsStayFinished(t *testing.T) {
 }
 
 func TestRouteFinishedBeforeItsPracticeStaysFinished(t *testing.T) {
-	route, _ := FindRoute("document-2")
+	for _, id := range []string{"document-1", "document-2"} {
+		t.Run(id, func(t *testing.T) { checkPracticeStaysFinished(t, id) })
+	}
+}
+
+func checkPracticeStaysFinished(t *testing.T, id string) {
+	route, _ := FindRoute(id)
+	long, _ := Find(id)
+	if !route.Sections[route.IndexOf("+")].IsDone(passedSteps(long.Sections[len(long.Sections)-1].Steps)) {
+		t.Error("the practice is open for a learner who has finished the long version")
+	}
 	practice := route.Sections[route.IndexOf("+")]
 	var passed passedSteps
 	for _, section := range route.Sections[:route.IndexOf("+")] {

@@ -42,6 +42,7 @@ func routeLabs() map[string][]routeLab {
 			{documents.SentinelsID, sections{"start": "3.1", "ask": "3.2", "return": "3.3"}},
 			{documents.ClusterID, sections{"start": "4.1", "tags": "4.2", "rejoin": "4.2.1", "masters": "4.2.2",
 				"gossip": "4.2.3", "redirect": "4.2.4", "suspect": "4.2.5"}},
+			{documents.ProtectID, sections{"protect": "+"}},
 		},
 		"document-2": {
 			{documents.SlotsAndSettingsID, sections{"batch": "1", "settings": "2"}},
@@ -81,6 +82,9 @@ func buildRoute(long Document, labs []routeLab) Document {
 				s := long.Sections[long.IndexOf(number)]
 				s.Deeper = slices.DeleteFunc(material(s), isOnRoute)
 				s.Steps, s.OtherVersions = nil, append(releasedVersions(long.ID, number), s.Steps)
+				if isOnlyOnRoute(s) { // whoever has finished the long version stays finished
+					s.OtherVersions = append(s.OtherVersions, long.Sections[long.IndexOf(number)-1].Steps)
+				}
 				route.Sections = append(route.Sections, s)
 			}
 			section := &route.Sections[len(route.Sections)-1]

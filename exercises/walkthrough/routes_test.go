@@ -12,7 +12,7 @@ import (
 )
 
 func TestRoutesAreShortAndTakeEachLabWhole(t *testing.T) {
-	for i, most := range []struct{ steps, labs int }{{32, 4}, {27, 3}, {22, 3}, {24, 3}, {40, 4}} {
+	for i, most := range []struct{ steps, labs int }{{34, 5}, {27, 3}, {22, 3}, {24, 3}, {40, 4}} {
 		route := walkthrough.Routes()[i]
 		steps, labs := 0, 0
 		for at, ok := (walkthrough.Position{}), true; ok; labs++ {

@@ -3,12 +3,14 @@ package program
 import (
 	"context"
 	"errors"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
+	"redislab/lab"
 	"redislab/node/config/confline"
 	"redislab/node/files"
 )
@@ -17,17 +19,57 @@ import (
 // Their configuration lacks the directive that the learner is to write, unless that is "". It makes them daemons, or a
 // real shell would wait at the first start. The lab keeps its own servers in the foreground all the same.
 func Unstarted(directive string, nodes ...string) expect.Action {
+	return unstart(nodes, func(n *lab.Node) (string, error) {
+		lines := slices.DeleteFunc(strings.SplitAfter(n.SavedConfig(), "\n"), func(l string) bool {
+			line := confline.Parse(l)
+			isLearners := line.HasPrefix(directive) && !isAddress(line)
+			return isLearners || line.Name() == "daemonize" || line.Name() == "pidfile"
+		})
+		pidFile := strings.TrimSuffix(filepath.Base(n.ConfigFile()), ".conf") + ".pid" // relative to dir
+		return strings.Join(lines, "") + daemonize + "pidfile " + pidFile + "\n", nil
+	})
+}
+
+const daemonize = "daemonize yes\n"
+
+// Bare is like Unstarted, for nodes in any state. It leaves only the port, the folder, the addresses and daemonize.
+func Bare(nodes ...string) expect.Action {
+	return unstart(nodes, func(n *lab.Node) (string, error) {
+		text, err := os.ReadFile(n.ConfigFile())
+		var kept strings.Builder
+		for i, l := range slices.Collect(strings.Lines(string(text))) {
+			line := confline.Parse(l)
+			isTitle := i == 0 && strings.HasPrefix(l, "#")
+			isVersion := line.Name() == lab.Speaks("").Name // it stands for the choice of a program
+			if isTitle || isVersion || isAddress(line) || line.Name() == "dir" {
+				kept.WriteString(l)
+			}
+		}
+		return kept.String() + daemonize, err
+	})
+}
+
+// isAddress reports whether a line says where a node is. Without it, the node's peers would bypass the lab's network.
+func isAddress(line confline.Line) bool {
+	name := line.Name()
+	return name == "port" || strings.HasPrefix(name, "bind") || strings.Contains(name, "announce-")
+}
+
+// unstart stops nodes, gives them a new configuration, and removes the files that Redis wrote.
+func unstart(nodes []string, config func(*lab.Node) (string, error)) expect.Action {
 	return func(ctx context.Context, r *kit.Run) error {
 		for _, id := range slices.Backward(nodes) { // a master that stops waits for its replicas
 			n := r.Lab.MustNode(id)
-			lines := slices.DeleteFunc(strings.SplitAfter(n.SavedConfig(), "\n"), func(l string) bool {
-				line := confline.Parse(l)
-				isAddress := strings.HasPrefix(line.Name(), "sentinel announce-") // or its peers would bypass the lab's network
-				return line.HasPrefix(directive) && !isAddress || line.Name() == "daemonize" || line.Name() == "pidfile"
-			})
-			pidFile := strings.TrimSuffix(filepath.Base(n.ConfigFile()), ".conf") + ".pid" // relative to dir
-			lines = append(lines, "daemonize yes\n", "pidfile "+pidFile+"\n")
-			err := errors.Join(n.Stop(ctx), n.SaveConfig(strings.Join(lines, "")))
+			if n.State() == lab.StateUp || n.State() == lab.StatePaused {
+				if err := n.Stop(ctx); err != nil {
+					return err
+				}
+			}
+			text, err := config(n)
+			if err != nil {
+				return err
+			}
+			err = n.SaveConfig(text)
 			for _, name := range []string{filepath.Base(n.LogFile()), "dump.rdb", "appendonlydir", "nodes.conf"} {
 				err = errors.Join(err, files.RemoveAll(filepath.Join(n.Dir(), name)))
 			}
