@@ -56,3 +56,16 @@ func (r *Run) Capture(ctx context.Context, read func(context.Context) error) ([]
 	}
 	return trace.Citations, err
 }
+
+// Aside probes another check within the running one. If it holds, its calls are no part of the running check's proof.
+// Otherwise they replace that proof.
+func (r *Run) Aside(ctx context.Context, c Check) (seen string, err error) {
+	t, _ := ctx.Value(tracerKey{}).(*tracer)
+	var before Trace
+	t.record(func() { before, t.trace = t.trace, Trace{} })
+	seen, err = c.Probe(ctx, r)
+	if err == nil {
+		t.record(func() { t.trace = before })
+	}
+	return seen, err
+}

@@ -59,7 +59,7 @@ var errNotARead = errors.New("a check that runs by itself may only read")
 
 // harmlessPattern matches what a check may send besides reads: a client's handshake, and redis-cli's cluster check.
 var harmlessPattern = regexp.MustCompile(`(?i)^(` +
-	`hello|auth|select|readonly|client (setinfo|setname|maint_notifications)|redis-cli --cluster check)( |$)`)
+	`hello|auth|select|readonly|asking|client (setinfo|setname|maint_notifications)|redis-cli --cluster check)( |$)`)
 
 func changesNothing(words []string) bool {
 	return lab.OnlyReads(words) || harmlessPattern.MatchString(strings.Join(words, " "))

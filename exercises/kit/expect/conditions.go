@@ -1,0 +1,63 @@
+package expect
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"redislab/exercises/kit"
+	"redislab/lab"
+)
+
+// Provided returns a check that also needs some conditions, such as the side remarks of a step's text. It has the name
+// and the proof of c. A condition shows on the screen only if it fails.
+func Provided(c kit.Check, conditions ...kit.Check) kit.Check {
+	main := c.Probe
+	for _, condition := range conditions {
+		c.Within = max(c.Within, condition.Within)
+		if condition.Begin != nil {
+			c.Begin = Sequence(c.Begin, condition.Begin)
+		}
+	}
+	c.Probe = func(ctx context.Context, r *kit.Run) (string, error) {
+		seen, err := main(ctx, r)
+		if err != nil {
+			return seen, err
+		}
+		for _, condition := range conditions {
+			if failure, err := r.Aside(ctx, condition); err != nil {
+				return failure, err
+			}
+		}
+		return seen, nil
+	}
+	return c
+}
+
+// Condition returns a check without a name, for Provided.
+func Condition(judge Action) kit.Check {
+	return kit.Check{Probe: func(ctx context.Context, r *kit.Run) (string, error) { return "", judge(ctx, r) }}
+}
+
+// Takes is a condition for Provided: the nodes' first reaction to the learner's kill, cut or start must come between
+// two limits. It judges only simulated time, since a busy machine promises no times, and only a reaction with one cause.
+func Takes(reaction Match, least, most time.Duration) kit.Check {
+	isCause := func(e lab.Event) bool {
+		return slices.Contains([]string{
+			lab.EventKilled, lab.EventStopped, lab.EventExited, lab.EventStarted, lab.EventPaused, lab.EventResumed,
+			lab.EventFault, lab.EventHealed,
+		}, e.Kind)
+	}
+	c := Condition(func(_ context.Context, r *kit.Run) error {
+		events := Events(r, reaction.Or(isCause))
+		i := slices.IndexFunc(events, reaction)
+		if !r.Simulated() || i < 1 || !events[0].At.Equal(events[i-1].At) {
+			return nil
+		}
+		took := events[i].At.Sub(events[0].At)
+		return ErrorIf(r, took < least || took > most, "%s came after %s, not after %s to %s", "%s 出现在 %s 后，而不是 %s 到 %s 后",
+			describeEvent(r, events[i]), kit.Seconds(took), kit.Seconds(least), kit.Seconds(most))
+	})
+	c.Begin = MarkTurn
+	return c
+}
