@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/internal/program"
@@ -17,18 +18,22 @@ import (
 // TourID is the ID of the guided tour of a six-node cluster.
 const TourID = "cluster/tour"
 
-// tourLesson: one story on six nodes. A key and its slot, hash tags, an election, the old master's return, ASK, and a reshard under load.
+// tourNodeTimeout is long enough to watch the countdown, and short enough to wait for.
+const tourNodeTimeout = 4 * time.Second
+
+// tourLesson: one story on six nodes. A key and its slot, hash tags, an election, the old master's return, ASK, a
+// reshard under load, and an election that lacks a vote.
 func tourLesson() kit.Exercise {
 	return clusterkit.WithLessonDefaults(kit.Exercise{
 		ID: TourID,
-		Topology: func() lab.Topology { // long enough to watch the countdown, and short enough to wait for
-			return clusterkit.SixNodes().With(lab.Directive{Name: clusterkit.NodeTimeoutDirective, Value: "4000"})
+		Topology: func() lab.Topology {
+			return clusterkit.SixNodes().With(lab.Set(clusterkit.NodeTimeoutDirective, fmt.Sprint(tourNodeTimeout.Milliseconds())))
 		},
 		Short: func(t lab.Topology) lab.Topology { return t },
 		Begin: clusterkit.FillMasters,
 		Steps: replkit.NeedingLogins([]kit.Step{
 			tourKeySlotStep(), tourHashTagsStep(), tourKillMasterStep(), tourRejoinStep(),
-			tourAskRedirectStep(), tourReshardStep(),
+			tourAskRedirectStep(), tourReshardStep(), tourOneVoteStep(),
 		}),
 	})
 }
@@ -43,13 +48,17 @@ func tourKeySlotStep() kit.Step {
 		Needs:   clusterkit.Needs(clusterkit.Healthy),
 		Allowed: kit.Allow("redirects"),
 		Answer: expect.Shown(
+			expect.If(clusterkit.KeyOn(wrong, "foo"), "stores"),
 			expect.If(expect.Moved(wrong, right, "SET", "foo", "bar"), "redirects"),
-			expect.If(expect.Reply(wrong, "1", "CLUSTER", "COUNTKEYSINSLOT", fmt.Sprint(lab.SlotOf("foo"))), "stores"),
 			expect.If(expect.Get(wrong, "foo", "bar"), "forwards"),
 		),
 		Commands: []kit.Cmd{kit.At(wrong, "SET foo bar"), kit.At(right, "SET foo bar")},
 		Look:     []kit.Cmd{kit.At(wrong, "CLUSTER KEYSLOT foo")},
-		Checks:   []kit.Check{expect.RefusedByAny("MOVED"), expect.Get(right, "foo", "bar")},
+		Checks: []kit.Check{
+			expect.Provided(expect.RefusedByAny("MOVED"),
+				hashesTo(wrong, "foo", 12182), expect.Moved(wrong, right, "EXISTS", "foo")),
+			expect.Get(right, "foo", "bar"),
+		},
 	}
 }
 
@@ -62,19 +71,17 @@ func tourHashTagsStep() kit.Step {
 		Roles:   []kit.Role{owner},
 		Needs:   clusterkit.Needs(clusterkit.Healthy, needOwnerOf(owner, "user:48:name"), needOwnerOf(owner, "user:48:city")),
 		Allowed: kit.Allow("refuses"),
-		Answer: expect.Shown(
-			expect.If(expect.Fails(node, "CROSSSLOT", "MSET", "user:48:name", "Ann", "user:48:city", "Oslo"), "refuses"),
-			expect.If(expect.Get(node, "user:48:city", "Oslo"), "both"),
-			expect.If(expect.Get(node, "user:48:name", "Ann"), "first"),
-		),
+		Answer:  answerWhatMSetStores(node),
 		Commands: []kit.Cmd{
 			kit.At(node, "MSET user:48:name Ann user:48:city Oslo"),
 			kit.At(node, "MSET {user:48}:name Ann {user:48}:city Oslo"),
 		},
 		Look: []kit.Cmd{kit.At(node, "CLUSTER KEYSLOT {user:48}:cart")},
 		Checks: []kit.Check{
-			expect.RefusedByAny("CROSSSLOT"),
-			expect.Reply(node, "2", "EXISTS", "{user:48}:name", "{user:48}:city").
+			expect.Provided(expect.RefusedByAny("CROSSSLOT"),
+				hashesTo(node, "user:48:name", 7265), hashesTo(node, "user:48:city", 9744)),
+			expect.Provided(expect.Reply(node, "2", "EXISTS", "{user:48}:name", "{user:48}:city"),
+				hashesTo(node, "{user:48}:name", 8002), hashesTo(node, "cart:{user:48}", 8002)).
 				Named(node+" has both keys with the hash tag", node+" 上有这两个带哈希标签的键"),
 		},
 	}
@@ -96,7 +103,9 @@ func tourKillMasterStep() kit.Step {
 		Do:       startTourWriter,
 		Commands: []kit.Cmd{kit.AtLab("kill " + victim.String())},
 		Look:     []kit.Cmd{kit.At(observer.String(), "CLUSTER NODES"), kit.At(successor.String(), "GET foo")},
-		Checks:   []kit.Check{isReplaced, expectTourVotes(), expectWritesRecovered()},
+		Checks: []kit.Check{
+			expect.Provided(isReplaced, suspectedAfterTimeout()), expectTourVotes(), expectWritesRecovered(),
+		},
 	}
 }
 
@@ -121,7 +130,9 @@ func tourRejoinStep() kit.Step {
 		Commands: []kit.Cmd{program.Server(old)},
 		Look:     []kit.Cmd{kit.At(old, "ROLE")},
 		Checks: []kit.Check{
-			expect.Follows(old, successor.String()).In(clusterkit.ElectionTimeout), expect.OfRole(successor, keepsSlot),
+			expect.Provided(expect.Follows(old, successor.String()), hasCopied(old, successor.String())).
+				In(clusterkit.ElectionTimeout),
+			expect.OfRole(successor, keepsSlot),
 		},
 	}
 }
@@ -158,7 +169,8 @@ func tourAskRedirectStep() kit.Step {
 		Commands: []kit.Cmd{kit.At(from, "GET "+migratedCartKey), kit.At(to, "ASKING"), kit.At(to, "GET "+migratedCartKey)},
 		Look:     []kit.Cmd{kit.At(from, "GET "+remainingCartKey)},
 		Checks: []kit.Check{
-			expect.Refused(from, "ASK").Named(from+" has answered your command with ASK", from+" 用 ASK 回复了你的命令"),
+			expect.Provided(expect.Refused(from, "ASK"), redirectsOnlyOnce(from, to), servesWhatItHas(from, remainingCartKey)).
+				Named(from+" has answered your command with ASK", from+" 用 ASK 回复了你的命令"),
 			read.Check, // the target runs it only after ASKING
 		},
 	}
@@ -197,6 +209,7 @@ func startTourWriter(ctx context.Context, r *kit.Run) error {
 	for i := range along {
 		slots = append(slots, clusterkit.FirstSlot2+tourMovedSlotCount*(2*i+1)/(2*along))
 	}
+	slots = append(slots, slots[len(slots)-1]) // so that one MIGRATE carries two of its keys
 	return clusterkit.KeepWriting(ctx, r, slots)
 }
 

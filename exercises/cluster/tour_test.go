@@ -21,14 +21,14 @@ func TestTourReshardRedirectsTheProgram(t *testing.T) {
 		var program *lab.Observer
 		all := cluster.Lessons()
 		ex := all[slices.IndexFunc(all, func(ex kit.Exercise) bool { return ex.ID == cluster.TourID })]
-		last := &ex.Steps[len(ex.Steps)-1]
-		last.Do = expect.Sequence(last.Do, func(_ context.Context, r *kit.Run) (err error) {
+		reshard := slices.IndexFunc(ex.Steps, func(s kit.Step) bool { return s.Name == "reshard" })
+		ex.Steps[reshard].Do = expect.Sequence(ex.Steps[reshard].Do, func(_ context.Context, r *kit.Run) (err error) {
 			program, err = expect.Program.Get(r)
 			return err
 		})
 		r := kit.New(ex, inproc.Sim(), kit.Watch, kit.En)
 		defer func() { _ = r.Close() }()
-		if err := errors.Join(r.Start(t.Context()), r.SkipTo(t.Context(), len(ex.Steps)-1), r.RunDo(t.Context())); err != nil {
+		if err := errors.Join(r.Start(t.Context()), r.SkipTo(t.Context(), reshard), r.RunDo(t.Context())); err != nil {
 			t.Fatal(err)
 		}
 		before := program.Seen().Errors

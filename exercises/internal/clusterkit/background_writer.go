@@ -61,11 +61,16 @@ func ProgramKey(slot int) string {
 	}
 }
 
-// KeepWriting starts a program that writes to one key in each of these slots, in turn.
+// KeepWriting starts a program that writes to one key in each of these slots, in turn. A slot that is listed again
+// gets another key.
 func KeepWriting(ctx context.Context, r *kit.Run, slots []int, opts ...func(*redis.ClusterOptions)) error {
 	var keys []string
-	for _, slot := range slots {
-		keys = append(keys, ProgramKey(slot))
+	for i, slot := range slots {
+		key := ProgramKey(slot)
+		if slices.Contains(keys, key) {
+			key = "{" + key + "}:" + strconv.Itoa(i)
+		}
+		keys = append(keys, key)
 	}
 	seen := r.Lab.NewObserver()
 	client := seen.ClusterClient(append(opts, func(o *redis.ClusterOptions) {

@@ -160,6 +160,9 @@ func goalsOf(lesson string, was, f facts, named func(role string) string) map[st
 			"back":    f.isAttached(named("victim")) && f.serves(),
 			"ask":     f.saying("errorstat_ASK", "count") > 0 && f.saying("cmdstat_asking", "calls") > 0,
 			"reshard": f[named("target")].slots >= 5461+3000 && f.serves(),
+
+			"one-vote": !f.runs(named("first-lost")) && !f.runs(named("second-lost")) &&
+				f[named("candidate")].info["role"] == "slave",
 		}
 	}
 	return nil
