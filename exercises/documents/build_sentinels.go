@@ -47,7 +47,10 @@ func monitoringSteps(master kit.Role) []kit.Step {
 				program.Each(3, program.Append(file, "sentinel monitor mymaster {host:"+id+"} {port:"+id+"} 2")),
 				program.Each(3, program.Sentinel("sentinel-$i")),
 			},
-			Checks: []kit.Check{onEverySentinel("port", "{port:"+id+"}"), onEverySentinel("num-other-sentinels", "2")},
+			Checks: []kit.Check{
+				expect.Provided(onEverySentinel("port", "{port:"+id+"}"), sentinelsObeyTheirFiles()),
+				onEverySentinel("num-other-sentinels", "2"),
+			},
 		},
 		{
 			Name:     "ask",
@@ -58,7 +61,9 @@ func monitoringSteps(master kit.Role) []kit.Step {
 			Commands: []kit.Cmd{cli(id, "set name king"), cli(sentinel1, "info sentinel | grep mymaster")},
 			Look:     []kit.Cmd{cli(sentinel1, "sentinel master mymaster")},
 			Checks: []kit.Check{
-				expectKeyOnAllThree(), onEverySentinel("num-slaves", "2"), onEverySentinel("num-other-sentinels", "2"),
+				expectKeyOnAllThree(),
+				expect.Provided(onEverySentinel("num-slaves", "2"), infoSumsUp(sentinel1, id)),
+				onEverySentinel("num-other-sentinels", "2"),
 			},
 		},
 	}
@@ -78,7 +83,7 @@ func sentinelFailoverSteps(master kit.Role) []kit.Step {
 			Commands: []kit.Cmd{kit.AtLab("kill " + id)},
 			Look:     []kit.Cmd{cli(sentinel1, "sentinel master mymaster")},
 			Messages: []kit.Messages{kit.See(message.Promote).First(1), kit.See(message.Repoint).First(1)},
-			Checks:   []kit.Check{expect.Down(id), expectSentinelsNameSuccessor(victim), expectKeyOnNewMaster()},
+			Checks:   []kit.Check{expect.Down(id), expectSentinelFailover(victim), expectKeyOnNewMaster()},
 		},
 		{
 			Name:     "return",
@@ -89,7 +94,10 @@ func sentinelFailoverSteps(master kit.Role) []kit.Step {
 			Commands: []kit.Cmd{cli(sentinel1, "sentinel get-master-addr-by-name mymaster"), program.Server(id)},
 			Look:     []kit.Cmd{cli(id, "info replication")},
 			Messages: []kit.Messages{kit.See(message.Repoint).To(id).First(1)},
-			Checks:   []kit.Check{expect.LinkUp(id).In(failoverWithin), expectCopy(id, master.String())},
+			Checks: []kit.Check{
+				expect.Provided(expect.LinkUp(id).In(failoverWithin), demotedInTime()),
+				expectCopy(id, master.String()),
+			},
 		},
 	}
 }
@@ -111,8 +119,9 @@ func expectKeyOnAllThree() kit.Check {
 		}).In(expect.SyncWithin)
 }
 
-// sentinelsWithDefaults returns the document's topology, whose sentinels have yet to discover anything.
-func sentinelsWithDefaults() lab.Topology { return lab.Sentinel(3, 2).Unassembled() }
+// sentinelsWithDefaults returns the document's topology. Its sentinels know each other only until the lesson empties
+// their files. So the lab starts without waiting for them, and the learner's step is the first test of their discovery.
+func sentinelsWithDefaults() lab.Topology { return lab.Sentinel(3, 2) }
 
 // onEverySentinel expects a field of SENTINEL MASTER to have a value, which may be a placeholder.
 func onEverySentinel(field, want string) kit.Check {

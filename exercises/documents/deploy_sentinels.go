@@ -38,7 +38,6 @@ func deploySteps() []kit.Step {
 		return slices.Concat([]kit.Need{expect.NoFaults, sentinels}, more, []kit.Need{needMonitoring(master)})
 	}
 	stillLeads := expect.Role(master.String(), "master")
-	noMajority := expect.Fails(sentinel1, "NOQUORUM", "SENTINEL", "CKQUORUM", lab.MyMaster).In(expect.GossipWithin)
 	return []kit.Step{
 		{
 			Name:    "replica-dies",
@@ -51,7 +50,10 @@ func deploySteps() []kit.Step {
 				kit.AtLab("wait 5s"),
 				cli(sentinel1, "sentinel replicas mymaster | grep s_down"),
 			},
-			Checks: []kit.Check{expect.Down(replica.String()), expectReplicaMarkedDown(replica), stillLeads},
+			Checks: []kit.Check{
+				expect.Down(replica.String()), expect.Provided(expectReplicaMarkedDown(replica), noticedInTime()),
+				expect.Provided(stillLeads, startsNoFailover()),
+			},
 		},
 		{
 			Name:     "master-dies",
@@ -59,23 +61,10 @@ func deploySteps() []kit.Step {
 			Needs:    watching(needSurvivor, needPromotableReplica(master)),
 			Commands: []kit.Cmd{kit.AtLab("kill " + victim.String())},
 			Messages: []kit.Messages{kit.See(message.Promote).First(1)},
-			Checks:   []kit.Check{expect.Down(victim.String()), expectSentinelsNameSuccessor(victim)},
+			Checks:   []kit.Check{expect.Down(victim.String()), expectSentinelFailover(victim)},
 		},
 		sentinelRoutineStep([]kit.Role{master}, watching()),
-		{
-			Name:  "majority",
-			Roles: []kit.Role{master},
-			Needs: []kit.Need{
-				expect.NoFaults, expect.Running(sentinel1, sentinel2), needMonitoring(master),
-				needKillableTogether(sentinel3, sentinel4),
-			},
-			Allowed: kit.Allow("no"),
-			Answer:  expect.Answer("yes", expect.If(noMajority, "no")),
-			Commands: []kit.Cmd{
-				kit.AtLab("kill sentinel-3 sentinel-4"), kit.AtLab("wait 5s"), cli(sentinel1, "sentinel ckquorum mymaster"),
-			},
-			Checks: []kit.Check{expectBothDown(sentinel3, sentinel4), noMajority},
-		},
+		lostMajorityStep(master),
 	}
 }
 
@@ -102,6 +91,9 @@ func expectReplicaMarkedDown(replica kit.Role) kit.Check {
 		fields := replicas[replica.In(r)]
 		seen := "flags: " + fields["flags"]
 		r.Cite(ctx, seen, r.Say("%s's entry", "%s 那一项", replica.In(r)))
+		if expect.HasFlag(fields, "o_down") {
+			return seen, r.Errorf("only a master can be o_down", "只有主节点才会被判定为客观下线")
+		}
 		return seen, expect.ErrorIf(r, !expect.HasFlag(fields, "s_down"), "not s_down yet", "还没有主观下线")
 	}).In(expect.GossipWithin)
 }

@@ -30,9 +30,9 @@ func findTheMasterLesson() kit.Exercise {
 				Roles:    []kit.Role{master},
 				Needs:    slices.Concat(noFaults, watchedGroupNeeds(master), []kit.Need{expect.Running(sentinel1)}),
 				Allowed:  kit.Allow("refuses"),
-				Answer:   expect.Answer("forwards", expect.If(expect.Fails(sentinel1, "ERR", "GET", "name"), "refuses")),
+				Answer:   expect.Answer("forwards", expect.If(expect.Fails(sentinel1, "ERR unknown command", "GET", "name"), "refuses")),
 				Commands: []kit.Cmd{kit.At(sentinel1, "get name"), askAddress, kit.At(master.String(), "set name king")},
-				Checks:   []kit.Check{expectAnyKey(master.String())},
+				Checks:   []kit.Check{expectAddressOf(master), expectAnyKey(master.String())},
 			},
 			{
 				Name:     "outage",
@@ -41,7 +41,7 @@ func findTheMasterLesson() kit.Exercise {
 				Do:       expect.Sequence(shortenDownAfter, shortenFailovers),
 				Commands: []kit.Cmd{kit.AtLab("kill " + victim.String()), cli(victim.String(), "set city paris")},
 				Messages: []kit.Messages{kit.See(message.Promote).First(1)},
-				Checks:   []kit.Check{expect.Down(victim.String()), expectSentinelsNameSuccessor(victim)},
+				Checks:   []kit.Check{expect.Down(victim.String()), expectSentinelFailover(victim)},
 			},
 			sentinelRoutineStep(laterRoles, laterNeeds),
 			{
@@ -50,7 +50,7 @@ func findTheMasterLesson() kit.Exercise {
 				Needs:    laterNeeds,
 				Commands: []kit.Cmd{askAddress, kit.At(master.String(), "set city paris")},
 				Look:     []kit.Cmd{kit.At(master.String(), "get name")},
-				Checks:   []kit.Check{hasCity},
+				Checks:   []kit.Check{expectAddressOf(master), expect.Provided(hasCity, othersCopy(master))},
 			},
 		},
 	}

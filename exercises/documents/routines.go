@@ -31,18 +31,3 @@ func replicaRoutineStep() kit.Step {
 		},
 	}
 }
-
-func sentinelRoutineStep(roles []kit.Role, needs []kit.Need) kit.Step {
-	return kit.Step{
-		Name:  "routine",
-		Roles: roles,
-		Needs: needs,
-		Commands: []kit.Cmd{
-			cli(sentinel1, "sentinel ckquorum mymaster"),
-			cli(sentinel1, "sentinel master mymaster | grep -A 1 -E 'flags|quorum'"),
-			cli(sentinel1, "sentinel set mymaster parallel-syncs 2"),
-		},
-		Look:   []kit.Cmd{lastLogLines(sentinel1, "sentinel.log")},
-		Checks: []kit.Check{expectSentinelReports(sentinel1, "parallel-syncs", "2")},
-	}
-}

@@ -3,6 +3,7 @@ package documents
 import (
 	"context"
 	"slices"
+	"time"
 
 	"redislab/exercises/internal/program"
 	"redislab/exercises/internal/sentinelkit"
@@ -31,6 +32,7 @@ func sentinelMessagesLesson() kit.Exercise {
 func discoveryMessageSteps(master kit.Role) []kit.Step {
 	id := master.String()
 	needs := slices.Concat([]kit.Need{expect.NoFaults}, watchedGroupNeeds(master), []kit.Need{needQuorumOfTwo})
+	hellos := sentinelRhythm{command: "publish", period: 2 * time.Second}
 	monitor := program.Append("sentinel-$i/sentinel.conf", "sentinel monitor mymaster {host:"+id+"} {port:"+id+"} 2")
 	return []kit.Step{
 		{
@@ -44,6 +46,7 @@ func discoveryMessageSteps(master kit.Role) []kit.Step {
 				kit.See(message.Info).Of(sentinel1, id).First(2),
 			},
 			Checks: []kit.Check{
+				expectBothLinks(sentinel1, id),
 				expectSentinelReports(sentinel1, "num-slaves", "2").
 					Named("sentinel-1 has found 2 replicas", "sentinel-1 发现了 2 个从节点"),
 			},
@@ -52,12 +55,15 @@ func discoveryMessageSteps(master kit.Role) []kit.Step {
 			Name:     "hello",
 			Roles:    []kit.Role{master},
 			Needs:    slices.Concat(needs, []kit.Need{expect.Running(sentinel1)}),
+			Do:       hellos.count(master),
 			Commands: []kit.Cmd{program.Sentinel(sentinel2), program.Sentinel(sentinel3)},
 			Messages: []kit.Messages{
 				kit.See(message.Hello).From(sentinel2).To(id).First(1),
 				kit.See(message.Connect).From(sentinel1).To(sentinel2).First(1),
 			},
-			Checks: []kit.Check{onEverySentinel("num-other-sentinels", "2")},
+			Checks: []kit.Check{
+				expect.Provided(onEverySentinel("num-other-sentinels", "2"), hellos.isOnTime(), sentinelsAreLinked()),
+			},
 		},
 	}
 }
@@ -77,6 +83,7 @@ func needQuorumOfTwo(ctx context.Context, r *kit.Run) error {
 func failoverMessageSteps(master kit.Role) []kit.Step {
 	victim, returning := watchedVictimRole(master), returningVictimRole(master)
 	id := victim.String()
+	pings := sentinelRhythm{command: "ping", period: time.Second}
 	stillUp := expectSentinelReports(sentinel2, "flags", "master").
 		Named("sentinel-2 still considers the master up", "sentinel-2 仍认为主节点在线")
 	return []kit.Step{
@@ -86,14 +93,16 @@ func failoverMessageSteps(master kit.Role) []kit.Step {
 			Needs: slices.Concat(
 				[]kit.Need{cutBetween(sentinel1, master.String()).needNoOtherFault},
 				watchedGroupNeeds(master),
-				[]kit.Need{expect.Running(threeSentinels()...)},
+				[]kit.Need{expect.Running(threeSentinels()...), needQuorumOfTwo},
 			),
-			Do:       shortenDownAfter,
+			Do:       expect.Sequence(shortenDownAfter, pings.count(master)),
 			Allowed:  kit.Allow("stays"),
 			Answer:   expect.Answer("failover", expect.If(stillUp, "stays")),
 			Commands: []kit.Cmd{kit.AtLab("cut " + sentinel1 + " " + master.String())},
 			Messages: []kit.Messages{kit.See(message.Opinion).Of(sentinel1, sentinel2).First(2)},
-			Checks:   []kit.Check{expectSubjectivelyDown(sentinel1), stillUp},
+			Checks: []kit.Check{
+				expect.Provided(expectOnlySubjectivelyDown(sentinel1), noticedInTime(), pings.isOnTime()), stillUp,
+			},
 		},
 		{
 			Name:     "elect",
@@ -106,7 +115,10 @@ func failoverMessageSteps(master kit.Role) []kit.Step {
 				kit.See(message.Promote).First(1),
 				kit.See(message.Repoint).First(1),
 			},
-			Checks: []kit.Check{expectBoth(expectSentinelsNameSuccessor(victim), expect.Down(id))},
+			Checks: []kit.Check{
+				expect.Both(expectSentinelFailover(victim), expect.Down(id)).
+					Named(id+" is down, and all sentinels name a new master", id+" 已不在运行，所有哨兵都给出新的主节点"),
+			},
 		},
 		{
 			Name:  "return",
@@ -116,7 +128,9 @@ func failoverMessageSteps(master kit.Role) []kit.Step {
 			),
 			Commands: []kit.Cmd{program.Server(id)},
 			Messages: []kit.Messages{kit.See(message.Repoint).To(id).First(1)},
-			Checks:   []kit.Check{expect.Follows(id, master.String()).In(failoverWithin)},
+			Checks: []kit.Check{
+				expect.Provided(expect.Follows(id, master.String()).In(failoverWithin), demotedInTime()),
+			},
 		},
 	}
 }
@@ -152,15 +166,5 @@ func expectSentinelReports(sentinel, field, want string) kit.Check {
 			seen := field + ": " + fields[field]
 			r.Cite(ctx, seen, "")
 			return seen, expect.ErrorIf(r, fields[field] != want, "not %s", "不是 %s", want)
-		}).In(expect.GossipWithin)
-}
-
-func expectSubjectivelyDown(sentinel string) kit.Check {
-	return sentinelkit.AboutMaster(sentinel, lab.MyMaster,
-		sentinel+" considers the master subjectively down", sentinel+" 认为主节点主观下线",
-		func(ctx context.Context, r *kit.Run, fields map[string]string) (string, error) {
-			seen := "flags: " + fields["flags"]
-			r.Cite(ctx, seen, "")
-			return seen, expect.ErrorIf(r, !expect.HasFlag(fields, "s_down"), "no s_down yet", "还没有 s_down")
 		}).In(expect.GossipWithin)
 }

@@ -17,14 +17,15 @@ func deployedSentinels() []string { return append(threeSentinels(), sentinel4) }
 // A huge down-after-milliseconds is not among the faults. A sentinel that notices the master's death late considers
 // all replicas too stale, so the right repair would bring no failover.
 func deployDiagnosis() []kit.Step {
-	master := kit.Role{Name: "dead-master", Default: node2, Candidates: leadingNodes, Follows: true}
+	master := kit.Role{Name: "dead-master", Default: node2, Candidates: runningLeaders, Follows: true}
+	watched := watchedMasterRole()
 	base := kit.Step{
-		Roles: []kit.Role{master},
+		Roles: []kit.Role{watched, master},
 		Needs: []kit.Need{
 			expect.NoFaults, needStartableSentinels, expect.Running(master.String(), sentinel1, sentinel2),
-			needMonitoring(master),
+			needMonitoring(watched),
 		},
-		Do:   expect.Sequence(restoreDeployment(master), awaitDeploymentReady(master)),
+		Do:   expect.Sequence(forceFailoverTo(master), restoreDeployment(master), awaitDeploymentReady(master)),
 		Look: []kit.Cmd{cli(sentinel1, "sentinel master mymaster")},
 		Checks: []kit.Check{
 			expectDeployedSuccessor(master), expectDeployedSentinelsReady(),

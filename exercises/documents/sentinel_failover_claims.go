@@ -1,0 +1,219 @@
+package documents
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"redislab/exercises/internal/sentinelkit"
+	"redislab/exercises/kit"
+	"redislab/exercises/kit/expect"
+	"redislab/lab"
+	"redislab/node/event"
+)
+
+func sentinelSays(names ...string) expect.Match {
+	return func(e lab.Event) bool { return e.Kind == lab.EventSentinel && slices.Contains(names, e.Fields["name"]) }
+}
+
+// expectSentinelFailover expects what the routes say of a failover: when it begins, who may lead it, and how it ends.
+func expectSentinelFailover(old kit.Role) kit.Check {
+	return expect.Provided(expectSentinelsNameSuccessor(old), noticedInTime(), electedByTheRules(), followNewMaster(old)).
+		Named("all sentinels name a new master, and its replicas follow it", "所有哨兵都给出新的主节点，从节点也改为复制它")
+}
+
+// noticedInTime expects the 3 s of the prose. They count from the last reply, or from the next ping.
+func noticedInTime() kit.Check {
+	return expect.Takes(sentinelSays(event.SDown), 1700*time.Millisecond, 4500*time.Millisecond)
+}
+
+// demotedInTime expects an old master to stay one for about ten seconds.
+func demotedInTime() kit.Check {
+	return expect.Takes(sentinelSays(event.ConvertToReplica), 5*time.Second, 25*time.Second)
+}
+
+// electedByTheRules expects a quorum for each o_down, one vote of a sentinel in an epoch, and a majority for each leader.
+func electedByTheRules() kit.Check {
+	c := expect.Condition(func(_ context.Context, r *kit.Run) error {
+		voted := map[string]bool{} // by voter and epoch
+		for _, e := range expect.Events(r, sentinelSays(event.ODown, event.VoteForLeader, event.ElectedLeader)) {
+			payload := e.Fields["payload"]
+			switch e.Fields["name"] {
+			case event.ODown:
+				if !hasQuorum(payload) {
+					return r.Errorf("%s said o_down without its quorum", "%s 没有达到 quorum 就判定了客观下线", e.Node)
+				}
+			case event.VoteForLeader:
+				_, epoch, _ := strings.Cut(payload, " ")
+				if voted[e.Node+" "+epoch] {
+					return r.Errorf("%s voted twice in epoch %s", "%s 在纪元 %s 投了两次票", e.Node, epoch)
+				}
+				voted[e.Node+" "+epoch] = true
+			case event.ElectedLeader:
+				votes, known := votesForLeader(r.Logs(r.Lab.MustNode(e.Node)))
+				if known && 2*votes <= len(r.Lab.Sentinels()) {
+					return r.Errorf("%s was elected without a majority", "%s 没有得到过半选票就当选了", e.Node)
+				}
+			}
+		}
+		return nil
+	})
+	c.Begin = expect.MarkTurn
+	return c
+}
+
+// votesForLeader counts the votes that a sentinel had when it was last elected, its own included. Only its log has the
+// order. known is false if the log no longer has that election, or if somebody forced the failover.
+func votesForLeader(log []string) (votes int, known bool) {
+	counted, isForced := 0, false
+	for _, line := range log {
+		switch {
+		case strings.Contains(line, "user requested FAILOVER"):
+			isForced = true
+		case strings.Contains(line, event.TryFailover):
+			counted = 1
+		case strings.Contains(line, " voted for ") && counted > 0:
+			counted++
+		case strings.Contains(line, event.ElectedLeader):
+			votes, known = counted, counted > 0 && !isForced
+		}
+	}
+	return votes, known
+}
+
+// hasQuorum reads the end of the event +odown: "#quorum 2/2".
+func hasQuorum(payload string) bool {
+	var agreeing, quorum int
+	_, counts, _ := strings.Cut(payload, "#quorum ")
+	_, err := fmt.Sscanf(counts, "%d/%d", &agreeing, &quorum)
+	return err == nil && agreeing >= quorum
+}
+
+// followNewMaster expects the named node to be a master, and the other running nodes but the old master to follow it.
+func followNewMaster(old kit.Role) kit.Check {
+	return expect.Condition(func(ctx context.Context, r *kit.Run) error {
+		named, err := expect.ReportedMaster(ctx, r, sentinel1, lab.MyMaster)
+		if err != nil {
+			return err
+		}
+		follows := func(id string) kit.Check { return expect.Follows(id, named) }
+		_, err = allOf(expectMaster(named), onRunning(without(threeNodes(), named, old.In(r)), follows)).Probe(ctx, r)
+		return err
+	})
+}
+
+// startsNoFailover expects that no sentinel has tried a failover in this step.
+func startsNoFailover() kit.Check {
+	c := expect.Condition(func(_ context.Context, r *kit.Run) error {
+		e, found := expect.FirstEvent(r, sentinelSays(event.TryFailover))
+		return expect.ErrorIf(r, found, "%s has begun a failover", "%s 发起了故障转移", e.Node)
+	})
+	c.Begin = expect.MarkTurn
+	return c
+}
+
+// lostMajorityStep: two of four sentinels see the master die, and have a replica, but can't promote it.
+func lostMajorityStep(master kit.Role) kit.Step {
+	victim := roleToKill("last-master", node2, func(r *kit.Run) []string { return []string{master.In(r)} })
+	noMajority := expect.Fails(sentinel1, "NOQUORUM", "SENTINEL", "CKQUORUM", lab.MyMaster).In(expect.GossipWithin)
+	return kit.Step{
+		Name:  "majority",
+		Roles: []kit.Role{master, victim},
+		Needs: []kit.Need{
+			expect.NoFaults, expect.Running(sentinel1, sentinel2), needKillableTogether(sentinel3, sentinel4),
+			needUnreplaced(victim), needMonitoring(master),
+		},
+		Do:      bringBackReplica(victim),
+		Allowed: kit.Allow("no"),
+		Answer:  expect.Answer("yes", expect.If(expectAddressOf(victim), "no")),
+		Commands: []kit.Cmd{
+			kit.AtLab("kill sentinel-3 sentinel-4"), kit.AtLab("kill " + victim.String()),
+		},
+		Look: []kit.Cmd{cli(sentinel1, "sentinel ckquorum mymaster")},
+		Checks: []kit.Check{
+			expect.Provided(expectNoLeader(), expect.Down(victim.String())).
+				Named(victim.String()+" is down, but no leader is elected", victim.String()+" 已不在运行，但没有选出领头哨兵"),
+			expect.Provided(noMajority, expectBothDown(sentinel3, sentinel4)).
+				Named("sentinel-3 and sentinel-4 are down, so sentinel-1 lacks a majority",
+					"sentinel-3 和 sentinel-4 都已不在运行，sentinel-1 得不到多数"),
+		},
+	}
+}
+
+// needUnreplaced is unmet if the master died while the sentinels still had their majority.
+func needUnreplaced(victim kit.Role) kit.Need {
+	return func(ctx context.Context, r *kit.Run) error {
+		if isRunning(r, victim.In(r)) {
+			return nil
+		}
+		replaced := kit.Unmetf("%s has been replaced. Start it, and kill the sentinels first",
+			"%s 已被接替。请启动它，并先杀死两个哨兵", victim)
+		return expect.Needed(expectAddressOf(victim), replaced.RepairedBy(kit.AtLab("restart "+victim.In(r))))(ctx, r)
+	}
+}
+
+// bringBackReplica gives a running master a replica, if it has none.
+func bringBackReplica(master kit.Role) expect.Action {
+	return func(ctx context.Context, r *kit.Run) error {
+		others := without(threeNodes(), master.In(r))
+		if !isRunning(r, master.In(r)) || len(runningOf(r, others...)) > 0 {
+			return nil
+		}
+		id := others[len(others)-1]
+		if err := r.Lab.MustNode(id).Repair(ctx); err != nil {
+			return err
+		}
+		attach := kit.Lines(kit.At(id, slaveOf(master.In(r))), kit.At(id, "config rewrite"))
+		return expect.Sequence(attach, expect.Await(expect.Follows(id, master.In(r))))(ctx, r)
+	}
+}
+
+// expectNoLeader watches sentinel-1 while it finds the master objectively down. An election takes less than a second,
+// and simulated time also covers the next one, after a split vote.
+func expectNoLeader() kit.Check {
+	c := sentinelkit.AboutMaster(sentinel1, lab.MyMaster, "", "",
+		func(ctx context.Context, r *kit.Run, fields map[string]string) (string, error) {
+			seen := "flags: " + fields["flags"]
+			r.Cite(ctx, seen, "")
+			if e, found := expect.FirstEvent(r, sentinelSays(event.ElectedLeader)); found {
+				return seen, r.Errorf("%s was elected", "%s 当选了", e.Node)
+			}
+			watch := 3 * time.Second
+			if r.Simulated() {
+				watch = 15 * time.Second
+			}
+			return seen, expect.ErrorIf(r, flagAge(fields, "o_down") < watch,
+				"the lab waits until it has been o_down for %s", "实验环境要等它客观下线满 %s", kit.Seconds(watch))
+		})
+	c.Begin = expect.MarkTurn
+	return c.In(reconfigureTime)
+}
+
+// runningLeaders returns the running masters. If they are dead, it returns the nodes that could replace them.
+func runningLeaders(ctx context.Context, r *kit.Run) ([]string, error) {
+	leaders, err := leadingNodes(ctx, r)
+	return firstFilled(runningOf(r, leaders...), runningOf(r, threeNodes()...)), err
+}
+
+// forceFailoverTo replaces the master that the last step has left dead. Restarting that master could bring it back
+// empty, and erase its replica's data.
+func forceFailoverTo(successor kit.Role) expect.Action {
+	return func(ctx context.Context, r *kit.Run) error {
+		isNamed := expectAddressOf(successor)
+		return r.Until(ctx, reconfigureTime, r.Expand(isNamed.Name.In(r.Lang)), func(ctx context.Context) error {
+			named, err := expect.ReportedMaster(ctx, r, sentinel1, lab.MyMaster)
+			if err != nil {
+				return err
+			}
+			if isRunning(r, named) {
+				kit.Key[string](successor.Name).Set(r, named) // the sentinel may have had two replicas to choose from
+				return nil
+			}
+			_, err = expect.Ask(ctx, r, sentinel1, "SENTINEL", "FAILOVER", lab.MyMaster) // refused while one is under way
+			return cmp.Or(err, r.Errorf("no failover yet", "还没有发生故障转移"))
+		})
+	}
+}
