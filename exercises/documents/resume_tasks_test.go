@@ -134,3 +134,19 @@ func TestMarkedKeyRaisesNoFalseAlarmAfterABreak(t *testing.T) {
 		})
 	}
 }
+
+// Earlier releases saved every begun task as open, without all that its rules need to go on.
+func TestTaskLeftWithAnEarlierReleaseBeginsAgain(t *testing.T) {
+	testset.All.Only(t)
+	inproc.Bubble(t, func(t *testing.T) {
+		l := atTask(t, lessonByID(documents.ArrangeID).WithTask(0))
+		l.enter()
+		saved := l.checkpoint()
+		saved.FromValues.Values["task-state"] = kit.SavedValue{JSON: `"open"`, Text: "open"}
+		l.must(l.Close())
+		l.open(saved)
+		if l.CanResume() || l.IsBuilding() {
+			t.Error("the task goes on, want it to begin again")
+		}
+	})
+}
