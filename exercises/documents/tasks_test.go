@@ -75,7 +75,7 @@ func TestTasks(t *testing.T) {
 							}
 							l.leaveAndResume()
 							if l.CanResume() != (want || form.Builds) || !l.HasBegunTask() {
-								t.Errorf("can resume: %v, want that only if the task builds or has passed", l.CanResume())
+								t.Errorf("can resume: %v, want that only if it builds or has passed", l.CanResume())
 							}
 						})
 					})

@@ -181,8 +181,8 @@ type Check struct {
 	Within time.Duration
 	// Begin stores the baseline that Probe compares with. It runs after Do, just before the learner's turn.
 	Begin func(ctx context.Context, r *Run) error
-	// Resume takes the place of Begin when a task that Builds goes on with restored nodes. Saved values are back by then,
-	// but background work, events and the nodes' counters are not. nil means that the check needs none of those.
+	// Resume takes the place of Begin when a task that Builds goes on with restored nodes. Saved values are back by
+	// then, but background work, events and the nodes' counters are not. nil means that the check needs none of those.
 	Resume func(ctx context.Context, r *Run) error
 	// Probe looks once. A nil error means that the check holds; seen says what Probe saw in either case.
 	Probe func(ctx context.Context, r *Run) (seen string, err error)
