@@ -121,9 +121,7 @@ func laggingReplicaSteps() []kit.Step {
 				expect.Both(expectReconnect(node3), expectReconnect(node2)).
 					Named("node-2 and node-3 have got a partial resync from node-1",
 						"node-2 和 node-3 都从 node-1 完成了部分复制"),
-				backedBy(expect.Get(node3, "hello", "again"), expect.InSync(node3, node1), expectNoRunIDInPSync(node3)).
-					Named(`node-3 has the offset of node-1, and GET hello returns "again"`,
-						`node-3 的偏移量与 node-1 相同，GET hello 得到 "again"`),
+				backedBy(expect.Get(node3, "hello", "again"), expect.InSync(node3, node1), expectNoRunIDInPSync(node3)),
 			},
 		},
 		{
