@@ -23,9 +23,9 @@ const nodePassword, sentinelPassword = "secret", "watchword"
 func protectLesson() kit.Exercise {
 	master := watchedMasterRole()
 	id := master.String()
-	needs := []kit.Need{expect.NoFaults, needStartableSentinels, expect.Running(threeNodes()...),
+	needs := []kit.Need{expect.NoFaults, needStartableSentinels, needNoOpenSentinel, expect.Running(threeNodes()...),
 		withPasswords(needNodePasswords), withPasswords(needMonitoring(master)),
-		withPasswords(needOneMaster(id, reconfigureTime))}
+		withPasswords(needOneMaster(id, reconfigureTime)), withPasswords(needAuthPass)}
 	return kit.Exercise{
 		ID: ProtectID, Chapter: ChapterID,
 		Topology:  sentinelsWithDefaults,
@@ -90,6 +90,44 @@ func needNodePasswords(ctx context.Context, r *kit.Run) error {
 			if err := expect.Needed(expect.Config(id, name, want), unmet)(ctx, r); err != nil {
 				return err
 			}
+		}
+	}
+	return nil
+}
+
+// needNoOpenSentinel has no repair, since appending can't undo what the sentinel has saved.
+func needNoOpenSentinel(_ context.Context, r *kit.Run) error {
+	for _, id := range threeSentinels() {
+		saved, err := savedSettings(r, id)
+		if err != nil {
+			return err
+		}
+		if slices.Contains(strings.Fields(saved["user default"]), "nopass") {
+			return kit.Unmetf(`%s has started without a password. Its line "user default" now overrides any requirepass`,
+				`%s 启动时没有密码。它写入的 "user default" 这一行会覆盖之后的 requirepass`, id)
+		}
+	}
+	return nil
+}
+
+// needAuthPass needs the running sentinels to have the nodes' password.
+func needAuthPass(ctx context.Context, r *kit.Run) error {
+	for _, id := range runningOf(r, threeSentinels()...) {
+		fields, err := expect.SentinelMaster(ctx, r, id, lab.MyMaster)
+		if err != nil {
+			return err
+		}
+		saved, err := savedSettings(r, id)
+		if err != nil {
+			return err
+		}
+		unmet := kit.Unmetf("%s has started without the nodes' password", "%s 启动时没有节点的密码", id).
+			RepairedBy(cli(id, "sentinel set mymaster auth-pass "+nodePassword))
+		if saved["sentinel auth-pass"] != nodePassword {
+			return unmet
+		}
+		if expect.HasFlag(fields, "s_down") && fields["num-slaves"] == "0" { // the line came after its start
+			return unmet
 		}
 	}
 	return nil
