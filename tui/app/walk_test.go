@@ -141,16 +141,17 @@ func TestAPracticeIsDoneOnceItsTaskIsNotOpen(t *testing.T) {
 }
 
 func TestAPracticeThatAnEarlierReleaseShowedAsDoneStaysDone(t *testing.T) {
-	for _, lessons := range []string{
-		`"documents/retire-a-master": {"steps": {"watch": ["spare"]}}`,
-		`"documents/grow-and-shrink": {"steps": {"do": ["manual", "read"]}}`,
+	for lessons, document := range map[string]string{
+		`"documents/build-cluster": {"steps": {"do": ["suspect", "elect"]}}`: "document-1",
+		`"documents/retire-a-master": {"steps": {"watch": ["spare"]}}`:       "document-2",
+		`"documents/grow-and-shrink": {"steps": {"do": ["manual", "read"]}}`: "document-2",
 	} {
 		dir := t.TempDir()
 		progress := []byte(`{"version": 1, "lessons": {` + lessons + `}}`)
 		must(t, os.WriteFile(filepath.Join(dir, "progress.json"), progress, 0o600))
 		for range 2 { // the second time, this release has written the file
 			s := newAppDriver(t, dir)
-			sendMsg(s.Model, page.OpenDocument{ID: "document-2"})
+			sendMsg(s.Model, page.OpenDocument{ID: document})
 			s.press("G")
 			s.wantText("✓ + On your own")
 			must(t, s.diskStore.Pass(documents.RetireID, "do", "spare"))
