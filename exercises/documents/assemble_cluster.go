@@ -40,17 +40,25 @@ func assemblySteps() []kit.Step {
 	}
 	return []kit.Step{
 		{
-			Name:   "slot",
-			Needs:  running,
-			Look:   []kit.Cmd{cli(node1, "cluster keyslot "+sampleKey), cli(node2, "cluster keyslot "+sampleKey)},
-			Checks: []kit.Check{expect.Reply(node1, fmt.Sprint(sampleSlot), "CLUSTER", "KEYSLOT", sampleKey)},
+			Name:  "slot",
+			Needs: running,
+			Look:  []kit.Cmd{cli(node1, "cluster keyslot "+sampleKey), cli(node2, "cluster keyslot "+sampleKey)},
+			Checks: []kit.Check{
+				expectFormulaOn(sampleKey, node1, node2).
+					Named("key:test:2 hashes to slot 9252 on node-1 and on node-2",
+						"node-1 和 node-2 都算出 key:test:2 属于槽 9252"),
+			},
 		},
 		{
 			Name:     "meet",
 			Needs:    running,
 			Commands: append(meet, cli(node1, "get "+sampleKey)),
 			Messages: []kit.Messages{kit.See(message.Meet).From(node1)},
-			Checks:   []kit.Check{expectAllHaveMet()},
+			Checks: []kit.Check{
+				withSideChecks(expectAllHaveMet(), expectDownWithoutSlots(node1, sampleKey)).
+					Named("every node knows all six, but a key without a master gets CLUSTERDOWN",
+						"每个节点都认识全部六个节点，但槽没有主节点时返回 CLUSTERDOWN"),
+			},
 		},
 		{
 			Name:       "addslots",
@@ -59,9 +67,17 @@ func assemblySteps() []kit.Step {
 			Commands: []kit.Cmd{
 				cli(node1, "cluster addslotsrange 0 5461"),
 				cli(node2, "cluster addslotsrange 5462 10922"),
-				cli(node3, "cluster addslotsrange 10923 16383"),
+				cli(node3, "cluster addslotsrange 10923 16382"),
+				kit.AtLab("wait 6s"), // a master would go online after 5 s
+				cli(node1, "cluster info | head -n 2"),
+				cli(node3, "cluster addslots 16383"),
 			},
-			Checks: []kit.Check{expectThreeMasters(), clusterkit.AllReport("cluster_state", "ok")},
+			Checks: []kit.Check{
+				expectThreeMasters(),
+				withAssemblyRules(clusterkit.AllReport("cluster_state", "ok"), staysDownUntilCovered).
+					Named("each node says cluster_state:ok, now that every slot has a master",
+						"每个槽都有主节点之后，每个节点才显示 cluster_state:ok"),
+			},
 		},
 		{
 			Name:  "replicate",
@@ -69,14 +85,16 @@ func assemblySteps() []kit.Step {
 			Commands: []kit.Cmd{
 				program.Replicate(node4, node1), program.Replicate(node5, node2), program.Replicate(node6, node3),
 			},
-			Checks: []kit.Check{expectReplicaForEach()},
+			Checks: []kit.Check{expectReplicaForEach(), expectNoReplicaTrees()},
 		},
 		{
 			Name:     "gossip",
 			Needs:    healthyCluster(needMembers(sixNodes()...)),
 			Look:     []kit.Cmd{cli(node2, "cluster info | grep ping")},
 			Messages: pingAndPong(node2),
-			Checks:   []kit.Check{expectPong(node2)},
+			Checks: []kit.Check{
+				withSideChecks(expectGossipingPings(node2), expect.ClusterInfo(node2, "cluster_known_nodes", "6")),
+			},
 		},
 	}
 }
@@ -100,8 +118,10 @@ func sampleSlotSteps() []kit.Step {
 			Answer:   expect.Answer("no", expect.If(expectImportedValue("new"), "yes")),
 			Commands: []kit.Cmd{kit.At(node2, write), kit.At(node3, "asking"), kit.At(node3, write)},
 			Checks: []kit.Check{
-				expect.Refused(node2, "ASK"),
-				expectImportedValue("new"),
+				expectRefusedWithAsk(node2, node3, sampleKey),
+				withSideChecks(expectImportedValue("new"), expectAskingForOneCommand(node3, sampleKey)).
+					Named(`on node-3, key:test:2 is "new", and ASKING counts for one command`,
+						`node-3 上 key:test:2 的值是 "new"，且 ASKING 只对一条命令有效`),
 			},
 		},
 		{
@@ -111,7 +131,9 @@ func sampleSlotSteps() []kit.Step {
 			Commands: []kit.Cmd{
 				setSampleSlot(node3, "node", node3), setSampleSlot(node2, "node", node3), cli(node2, "get "+sampleKey),
 			},
-			Checks: []kit.Check{expectHandedOver(node3, sampleSlot), moved.Check},
+			Checks: []kit.Check{
+				expectHandedOver(node3, sampleSlot), expectMovedTo(moved.Check, node2, node3, sampleKey),
+			},
 		},
 	}
 }
@@ -162,6 +184,7 @@ func expectImportedValue(want string) kit.Check {
 			value = get.Val()
 			return get
 		})
+		r.Cite(ctx, "", "")
 		return value, err
 	})
 }

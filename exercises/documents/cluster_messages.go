@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/internal/program"
@@ -21,8 +22,12 @@ const (
 
 const noFailover = "cluster-replica-no-failover"
 
-// quickNodeTimeout is the node timeout that the prose of the third and the fourth document states.
-func quickNodeTimeout() lab.Directive { return lab.Set(clusterkit.NodeTimeoutDirective, "5000") }
+// quickTimeout is the node timeout that the prose of the third and the fourth document states.
+const quickTimeout = 5 * time.Second
+
+func quickNodeTimeout() lab.Directive {
+	return lab.Set(clusterkit.NodeTimeoutDirective, fmt.Sprint(quickTimeout.Milliseconds()))
+}
 
 func fiveNodes() []string { return []string{node1, node2, node3, node4, node5} }
 
@@ -76,7 +81,7 @@ func meetAndAssignSteps() []kit.Step {
 				kit.See(message.Pong).From(node1).To(node2).WithRepeats().First(1),
 				kit.See(message.Ping).From(node2).To(node1).WithRepeats().First(1),
 			},
-			Checks: []kit.Check{expectAllAcquainted()},
+			Checks: []kit.Check{withAssemblyRules(expectAllAcquainted(), meetsThenPongs)},
 		},
 		{
 			Name:       "assign",
@@ -88,7 +93,12 @@ func meetAndAssignSteps() []kit.Step {
 				kit.At(node3, "cluster addslotsrange 10923 16383"),
 			},
 			Messages: []kit.Messages{kit.See(message.Ping, message.Pong).From(node3).To(node1)},
-			Checks:   []kit.Check{expectThreeMasters(), expect.EachNode(isOnline).In(expect.GossipWithin)},
+			Checks: []kit.Check{
+				expectThreeMasters(),
+				withAssemblyRules(expect.EachNode(isOnline).In(expect.GossipWithin),
+					staysDownUntilCovered, headersHaveSlots(),
+				).Named("each node has learned the slots from PING and PONG, and is online", "每个节点都从 PING 和 PONG 得知了槽，并已上线"),
+			},
 		},
 		{
 			Name:  "moved",
@@ -96,8 +106,14 @@ func meetAndAssignSteps() []kit.Step {
 			Commands: []kit.Cmd{
 				cli(node1, "set "+borderKey+" king"), clusterCLI(node1, "set "+borderKey+" king"), cli(node1, "select 1"),
 			},
-			Look:   []kit.Cmd{kit.At(node1, "cluster keyslot "+borderKey)},
-			Checks: []kit.Check{expect.RefusedByAny("MOVED"), clusterkit.Stored(borderKey)},
+			Look: []kit.Cmd{kit.At(node1, "cluster keyslot "+borderKey)},
+			Checks: []kit.Check{
+				withSideChecks(expect.RefusedByAny("MOVED"),
+					expect.Moved(node1, node3, "GET", borderKey), expectOnlyDatabaseZero(node1),
+				).Named("a node has refused your command with MOVED to node-3, and refuses SELECT 1",
+					"有节点用 MOVED 把你的命令指向 node-3，且 SELECT 1 会报错"),
+				expectStoredBySlot(borderKey, node1),
+			},
 		},
 	}
 }
@@ -124,16 +140,16 @@ func borderSlotSteps() []kit.Step {
 			Name:     "ask",
 			Needs:    plannedCluster(needBorderSlotAtSource, needBorderKey),
 			Commands: append(halfMoveBorderSlot(), kit.At(node3, get)),
-			Checks:   []kit.Check{keyHasMoved, expect.Refused(node3, "ASK")},
+			Checks:   []kit.Check{keyHasMoved, expectRefusedWithAsk(node3, node2, borderKey)},
 		},
 		{
 			Name:     "asking",
 			Roles:    []kit.Role{read.Role, moved.Role},
 			Needs:    plannedCluster(needBorderSlotAtSource, needBorderKey, needBorderSlotHalfMoved),
 			Allowed:  kit.Allow("first"),
-			Answer:   expect.AnswerWhen("first", "both", askingAppliesOnce),
+			Answer:   expect.Answer("both", expect.If(expectAskingForOneCommand(node2, borderKey), "first")),
 			Commands: []kit.Cmd{kit.At(node2, "asking"), kit.At(node2, get), kit.At(node2, get)},
-			Checks:   []kit.Check{read.Check, moved.Check},
+			Checks:   []kit.Check{read.Check, expectMovedTo(moved.Check, node2, node3, borderKey)},
 		},
 		{
 			Name:  "hand-over",
@@ -144,7 +160,12 @@ func borderSlotSteps() []kit.Step {
 				kit.At(node3, get),
 			},
 			Messages: []kit.Messages{kit.See(message.Ping, message.Pong).From(node2).To(node1)},
-			Checks:   []kit.Check{expectHandedOver(node2, borderSlot)},
+			Checks: []kit.Check{
+				withSideChecks(expectHandedOver(node2, borderSlot),
+					expectHigherEpoch(node2, node3), expect.Moved(node3, node2, "GET", borderKey),
+				).Named("every node has closed slot 10923, and node-2 owns it with a higher epoch",
+					"每个节点都已结束槽 10923 的迁移，node-2 以更大的纪元持有它"),
+			},
 		},
 	}
 }
@@ -162,7 +183,7 @@ func failAndVoteSteps() []kit.Step {
 				kit.At(node4, "get foo"), kit.At(node4, "readonly"), kit.At(node4, "get foo"),
 			},
 			Messages: []kit.Messages{kit.See(message.Ping, message.Pong).From(node4).To(node1)},
-			Checks:   []kit.Check{expectBothReplicasKnown(), expectReadAfterReadOnly(node4, "foo")},
+			Checks:   []kit.Check{expectBothReplicasKnown(), expectReadOnlyOnRequest(node4, node3, "foo")},
 		},
 		{
 			Name:     "fail",
@@ -170,17 +191,19 @@ func failAndVoteSteps() []kit.Step {
 			Commands: []kit.Cmd{kit.AtLab("kill " + node3), kit.AtLab("wait 10s"), kit.At(node1, "get hello")},
 			Look:     []kit.Cmd{kit.At(node1, "cluster count-failure-reports {id:node-3}")},
 			Messages: []kit.Messages{kit.See(message.Suspicion).First(3).In(0), kit.See(message.Fail).First(1)},
-			Checks:   []kit.Check{expect.Down(node3), expect.Considers(node4, node3, lab.HealthFail)},
+			Checks:   []kit.Check{expect.Down(node3), expectThirdMasterFailed()},
 		},
-		clusterRoutineStep(node1, expect.Considers(node1, node3, lab.HealthFail), nil,
-			append(thirdShardNeeds(), needThirdMasterDown)),
+		clusterRoutineStep(node1, expectFailureShown(), nil, append(thirdShardNeeds(), needThirdMasterDown)),
 		{
 			Name:     "vote",
 			Needs:    append(thirdShardNeeds(), needThirdMasterDown),
 			Commands: []kit.Cmd{kit.At(node4, "config set "+noFailover+" no")},
 			Messages: []kit.Messages{kit.See(message.VoteRequest, message.Vote), kit.See(message.Pong).From(node4)},
 			Checks: []kit.Check{
-				clusterkit.SlotTakenOver(borderSlot+1, node4).In(clusterkit.ElectionTimeout),
+				withBusRules(clusterkit.SlotTakenOver(borderSlot+1, node4),
+					winsByVotes(node4), announcesByPong(node4, node1, node2, node5),
+				).Named("node-4 has won slot 10924 in an election, and has told all nodes",
+					"node-4 通过选举得到槽 10924，并通知了所有节点"),
 				expect.Follows(node5, node4).In(expect.GossipWithin),
 			},
 		},
@@ -197,7 +220,13 @@ func busMessageSteps() []kit.Step {
 				kit.See(message.Ping, message.Pong).From(node3).To(node4).WithRepeats().First(1),
 				kit.See(message.Ping, message.Pong).Of(node3, node4).WithGossip().First(2),
 			},
-			Checks: []kit.Check{expect.Follows(node3, node4).In(expect.GossipWithin)},
+			Checks: []kit.Check{
+				withBusRules(
+					withSideChecks(expect.Follows(node3, node4).In(expect.GossipWithin), expectKnowsMasters(node3)),
+					headersHaveSlots(), headersHaveRoleAndEpoch(), gossipsAboutThree,
+				).Named("node-3 has learned all slots and epochs from pings, and replicates node-4",
+					"node-3 从 PING 得知了所有的槽和纪元，并复制 node-4"),
+			},
 		},
 		{
 			Name:     "publish",
@@ -206,7 +235,7 @@ func busMessageSteps() []kit.Step {
 			Answer:   expect.AnswerWhen("all", "none", othersHavePublication),
 			Commands: []kit.Cmd{kit.At(node1, "publish news hello")},
 			Messages: []kit.Messages{kit.See(message.Publish)},
-			Checks:   []kit.Check{expect.BusMessagesRise(node1, "publish_sent")},
+			Checks:   []kit.Check{expectPublicationSpread()},
 		},
 	}
 }

@@ -9,6 +9,8 @@ import (
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
+	"redislab/lab"
+	"redislab/node/event"
 )
 
 // expectAllAcquainted expects every handshake to be complete. cluster_known_nodes alone also counts those under way.
@@ -29,12 +31,6 @@ func probeKnownNodes(ctx context.Context, r *kit.Run, nodes []string) (string, e
 	return probeEach(ctx, r, nodes, func(id string) kit.Check {
 		return expect.ClusterInfo(id, "cluster_known_nodes", fmt.Sprint(len(nodes)))
 	})
-}
-
-func askingAppliesOnce(ctx context.Context, r *kit.Run) (bool, error) {
-	get := []string{"GET", borderKey}
-	reply, err := clusterkit.SendOnOneConnection(ctx, r, node2, []string{"ASKING"}, get, get)
-	return strings.HasPrefix(reply.Text, "MOVED"), err
 }
 
 // expectBothReplicasKnown expects node-4 and node-5 to replicate node-3, and the later voters to know that.
@@ -65,6 +61,7 @@ func expectReadAfterReadOnly(replica, key string) kit.Check {
 			if err != nil {
 				return "", err
 			}
+			r.Cite(ctx, "", "")
 			if reply.Null {
 				return reply.String(), r.Errorf("%s has no value", "%s 没有值", key)
 			}
@@ -72,10 +69,22 @@ func expectReadAfterReadOnly(replica, key string) kit.Check {
 		}).In(expect.SyncWithin)
 }
 
-// othersHavePublication reports whether node-1 has sent a PUBLISH packet for each other node.
+// expectReadOnlyOnRequest expects a replica to redirect a read to its master, except after READONLY.
+func expectReadOnlyOnRequest(replica, master, key string) kit.Check {
+	name := kit.Textf("%s redirects GET %s to %s, but serves it after READONLY",
+		"%s 把 GET %s 重定向到 %s，先发 READONLY 则返回值", replica, key, master)
+	return withSideChecks(expectReadAfterReadOnly(replica, key), expect.Moved(replica, master, "GET", key)).
+		Named(name.En, name.Zh)
+}
+
+// othersHavePublication reports whether each other node has got a PUBLISH packet.
 func othersHavePublication(ctx context.Context, r *kit.Run) (bool, error) {
-	sent, err := expect.BusMessages(ctx, r, node1, "publish_sent")
-	return sent >= int64(len(fiveNodes())-1), err
+	for _, id := range without(fiveNodes(), node1) {
+		if received, err := expect.BusMessages(ctx, r, id, "publish_received"); received == 0 {
+			return false, err
+		}
+	}
+	return true, nil
 }
 
 // expectHandedOver expects a slot on its target. The source keeps its mark until it is told too.
@@ -95,4 +104,72 @@ func expectSlotClosed(slot int) kit.Check {
 			}
 			return "", nil
 		})
+}
+
+// expectHigherEpoch expects node-1 to know a higher epoch of one master than of another.
+func expectHigherEpoch(master, other string) kit.Check {
+	return kit.Check{Probe: func(ctx context.Context, r *kit.Run) (string, error) {
+		higher, err := expect.Member(ctx, r, node1, master)
+		if err != nil {
+			return "", err
+		}
+		lower, err := expect.Member(ctx, r, node1, other)
+		if err != nil {
+			return "", err
+		}
+		return "", expect.ErrorIf(r, higher.Epoch <= lower.Epoch, "%s has epoch %d, but %s has %d",
+			"%s 的纪元是 %d，而 %s 是 %d", master, higher.Epoch, other, lower.Epoch)
+	}}
+}
+
+// expectThirdMasterFailed expects most masters to have failed node-3 in time, and the cluster to be down.
+func expectThirdMasterFailed() kit.Check {
+	failed := withSideChecks(expect.Considers(node4, node3, lab.HealthFail),
+		expectSuspectedOnTime(node3, quickTimeout), expectDownUntilElection())
+	return withBusRules(failed, failNeedsBothMasters(node3, node1, node2), failIsBroadcast(node3, fiveNodes()...)).
+		Named("most masters suspect node-3, so node-4 marks it fail, and reads fail",
+			"过半主节点怀疑 node-3，node-4 将它标记为 fail，读取失败")
+}
+
+// expectDownUntilElection expects the masters to refuse reads, unless the learner has let a replica take over.
+func expectDownUntilElection() kit.Check {
+	judge := func(ctx context.Context, r *kit.Run, owner string) (string, error) {
+		if owner == node3 || owner == "" {
+			return onRunning([]string{node1, node2}, expectNoReads).Probe(ctx, r)
+		}
+		_, wasAsked := expect.FirstEvent(r, func(e lab.Event) bool { return e.Kind == event.ClusterManual })
+		mustWait := expect.Holds(ctx, r, expect.Config(owner, noFailover, "yes"))
+		wasHeldBack := mustWait && !wasAsked && hasOneDisturbance(r)
+		return "", expect.ErrorIf(r, wasHeldBack, "%s has taken over despite %s", "%s 无视 %s 接管了槽", owner, noFailover)
+	}
+	return clusterkit.AboutOwner(borderSlot+1, "", "", judge)
+}
+
+// expectFailureShown expects node-1 to show node-3's failure in the three places that the routine looks at.
+func expectFailureShown() kit.Check {
+	flagsWaiting := kit.Check{Probe: func(ctx context.Context, r *kit.Run) (string, error) {
+		if !expect.Holds(ctx, r, expect.Config(node5, noFailover, "yes")) {
+			return "", nil
+		}
+		m, err := expect.Member(ctx, r, node1, node5)
+		if err != nil {
+			return "", err
+		}
+		return "", expect.ErrorIf(r, !slices.Contains(m.Flags, "nofailover"),
+			"node-5 lacks the flag nofailover", "node-5 没有 nofailover 标志")
+	}}
+	logs := kit.Check{Probe: func(_ context.Context, r *kit.Run) (string, error) {
+		isOfFailure := func(line string) bool {
+			return strings.Contains(line, "as failing") || strings.Contains(line, "FAIL message received")
+		}
+		hasMarked := slices.ContainsFunc(clusterkit.EventsOfKind(r, event.ClusterFail, node3),
+			func(e lab.Event) bool { return e.Node == node1 }) // otherwise the lab was restored since
+		isLogged := slices.ContainsFunc(r.Logs(r.Lab.MustNode(node1)), isOfFailure)
+		return "", expect.ErrorIf(r, hasMarked && !isLogged, "its log doesn't have the failure", "它的日志里没有这次故障")
+	}}
+	return withSideChecks(expect.Considers(node1, node3, lab.HealthFail), flagsWaiting, logs,
+		expectSlotsCounted(node1, "cluster_slots_ok", lab.HealthOK),
+		expectSlotsCounted(node1, "cluster_slots_fail", lab.HealthFail),
+	).Named("node-1 considers node-3 fail, and shows each node's flags and slots",
+		"node-1 认为 node-3 已 fail，并列出各节点的标志和槽")
 }

@@ -32,14 +32,14 @@ func findTheSlotLesson() kit.Exercise {
 				Needs:    healthyCluster(),
 				Commands: []kit.Cmd{kit.At(via, "cluster keyslot name"), kit.At(at, "set name king")},
 				Look:     []kit.Cmd{kit.At(via, "dbsize"), kit.At(at, "dbsize")},
-				Checks:   []kit.Check{clusterkit.Stored("name")},
+				Checks:   []kit.Check{expectStoredBySlot("name", via)},
 			},
 			{
 				Name:     "redirect",
 				Roles:    []kit.Role{owner, entry, read.Role},
 				Needs:    healthyCluster(clusterkit.HasKey("name", "king")),
 				Commands: []kit.Cmd{cli(via, "get name"), clusterCLI(via, "get name")},
-				Checks:   []kit.Check{expect.RefusedByAny("MOVED"), read.Check},
+				Checks:   []kit.Check{expectMovedTo(expect.RefusedByAny("MOVED"), via, at, "name"), read.Check},
 			},
 			{
 				Name:     "gossip",
@@ -47,7 +47,7 @@ func findTheSlotLesson() kit.Exercise {
 				Needs:    healthyCluster(),
 				Look:     []kit.Cmd{cli(via, "cluster info | grep ping_sent"), cli(via, "cluster nodes | grep master")},
 				Messages: pingAndPong(via),
-				Checks:   []kit.Check{expect.BusMessagesRise(via, "ping_sent")},
+				Checks:   []kit.Check{expectGossipingPings(via)},
 			},
 			{
 				Name:    "jitter",
@@ -58,28 +58,67 @@ func findTheSlotLesson() kit.Exercise {
 				Commands: []kit.Cmd{
 					kit.At(at, "config get cluster-node-timeout"), kit.At(at, "debug sleep 2"), infoLines(at, "replication", "role"),
 				},
-				Checks: []kit.Check{
-					expect.Both(expect.Role(at, "master"), expectDebugSleep(at)).
-						Named(at+" has slept in DEBUG for 1 s or more, and is still a master",
-							at+" 在 DEBUG 中停顿了至少 1 秒，且仍是主节点"),
-				},
+				Checks: []kit.Check{expectHarmlessSilence(at)},
 			},
 		},
 	}
+}
+
+// expectHarmlessSilence expects a master to sleep during the step, and nobody to suspect it for that.
+func expectHarmlessSilence(master string) kit.Check {
+	isUnsuspected := kit.Check{Probe: func(ctx context.Context, r *kit.Run) (string, error) {
+		suspicions := ownSuspicions(r, master)
+		if len(suspicions) == 0 || !isCalmTurn(r) {
+			return "", nil
+		}
+		_, slept, err := readDebugCalls(ctx, r, master)
+		if err != nil {
+			return "", err
+		}
+		by := suspicions[0].Node
+		return "", expect.ErrorIf(r, slept < quickTimeout-time.Second && hasNodeTimeout(ctx, r, by, quickTimeout),
+			"%s has suspected it before the timeout", "还没超时，%s 就怀疑了它", by)
+	}}
+	slept := withSideChecks(expect.Both(expect.Role(master, "master"), expectDebugSleep(master)), isUnsuspected)
+	return withBusRules(slept, sleepsInSilence(master)).
+		Named(master+" was silent in DEBUG for 1 s or more, and is an unsuspected master",
+			master+" 在 DEBUG 中停顿了至少 1 秒，未被怀疑，仍是主节点")
+}
+
+// sleepsInSilence returns the rule that a node sends nothing for most of its only DEBUG SLEEP.
+func sleepsInSilence(node string) busRule {
+	return func(ctx context.Context, r *kit.Run, h busHistory) error {
+		calls, slept, err := readDebugCalls(ctx, r, node)
+		if err != nil || calls != 1 || !isCalmTurn(r) {
+			return err
+		}
+		id, last, longest := r.Expand(node), h.since, time.Duration(0)
+		for _, p := range h.where(func(p lab.BusPacket) bool { return p.From == id }) {
+			longest, last = max(longest, p.At.Sub(last)), p.At
+		}
+		longest = max(longest, r.Lab.Clock().Now().Sub(last))
+		return expect.ErrorIf(r, longest < slept*3/4, "it has kept sending packets", "它一直在发送消息")
+	}
+}
+
+// readDebugCalls returns how often a node has run DEBUG, and for how long in all.
+func readDebugCalls(ctx context.Context, r *kit.Run, node string) (calls int64, took time.Duration, err error) {
+	stats, err := expect.Section(ctx, r, node, "commandstats")
+	if err != nil || stats["cmdstat_debug"] == "" {
+		return 0, 0, err
+	}
+	var micros int64
+	_, err = fmt.Sscanf(stats["cmdstat_debug"], "calls=%d,usec=%d", &calls, &micros)
+	r.Cite(ctx, fmt.Sprintf("cmdstat_debug:calls=%d,usec=%d", calls, micros), "")
+	return calls, time.Duration(micros) * time.Microsecond, err
 }
 
 // expectDebugSleep expects DEBUG to keep a node busy for a second or more during the step.
 func expectDebugSleep(node string) kit.Check {
 	const minSleep = 950 * time.Millisecond // a clock may measure a second as a little less
 	read := func(ctx context.Context, r *kit.Run) (time.Duration, error) {
-		stats, err := expect.Section(ctx, r, node, "commandstats")
-		if err != nil || stats["cmdstat_debug"] == "" {
-			return 0, err
-		}
-		var calls, micros int64
-		_, err = fmt.Sscanf(stats["cmdstat_debug"], "calls=%d,usec=%d", &calls, &micros)
-		r.Cite(ctx, fmt.Sprintf("cmdstat_debug:calls=%d,usec=%d", calls, micros), "")
-		return time.Duration(micros) * time.Microsecond, err
+		_, took, err := readDebugCalls(ctx, r, node)
+		return took, err
 	}
 	judge := func(r *kit.Run, before, now time.Duration) (string, error) {
 		if now < before { // the counters were reset

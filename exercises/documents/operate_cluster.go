@@ -3,12 +3,18 @@ package documents
 import (
 	"context"
 	"slices"
+	"time"
 
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/message"
+)
+
+const (
+	operateTimeout = 3 * time.Second    // the node timeout that clusterkit.WithGossipTimeout sets
+	operateWatch   = 4 * operateTimeout // how long the lab watches for a failover that must not come
 )
 
 // operateLesson: each shard of a cluster fails over in another way. Then the cluster gets a proxy.
@@ -37,7 +43,14 @@ func rackSteps() []kit.Step {
 		}, more...)
 	}
 	shard := despiteFaults(needInCharge(node3), needReplicasOf(node3, node4))
-	staysTrusted := expect.Considers(node2, node3, lab.HealthOK)
+	suspects := withSideChecks(expectHealth(node1, node3, lab.HealthPFail),
+		expectSuspectedOnTime(node3, operateTimeout), expectSlotsCounted(node1, "cluster_slots_pfail", lab.HealthPFail),
+	).Named("after the timeout, node-1 considers node-3 and its slots pfail", "超时之后，node-1 认为 node-3 和它的槽是 pfail")
+	staysTrusted := withSideChecks(expect.Considers(node2, node3, lab.HealthOK),
+		expectWatched(operateWatch), expectReportHeard(node2, node3),
+	).Named("node-2 has one report about node-3, but still considers it ok", "node-2 收到一份关于 node-3 的报告，但仍认为它是 ok")
+	hasFailed := withSideChecks(expectHealth(node2, node3, lab.HealthFail),
+		expectHealth(node2, node4, lab.HealthFail), expectNoReads(node2))
 	staysReplica := expect.Role(node4, "slave")
 	return []kit.Step{
 		{
@@ -48,7 +61,7 @@ func rackSteps() []kit.Step {
 			Commands: []kit.Cmd{link.command(), kit.AtLab("wait 6s"), cli(node1, "cluster info | grep fail")},
 			Look:     []kit.Cmd{cli(node1, "cluster nodes | grep fail")},
 			Messages: []kit.Messages{kit.See(message.Suspicion).From(node1).First(1)},
-			Checks:   []kit.Check{expectHealth(node1, node3, lab.HealthPFail), staysTrusted},
+			Checks:   []kit.Check{suspects, staysTrusted},
 		},
 		{
 			Name:     "fail",
@@ -56,7 +69,11 @@ func rackSteps() []kit.Step {
 			Commands: []kit.Cmd{rack.command()},
 			Look:     []kit.Cmd{cli(node2, "cluster nodes | grep fail")},
 			Messages: []kit.Messages{kit.See(message.Fail)},
-			Checks:   []kit.Check{expectHealth(node2, node3, lab.HealthFail)},
+			Checks: []kit.Check{
+				withBusRules(hasFailed, failIsBroadcast(node3, rack.otherSide...)).
+					Named("node-2 considers node-3 and node-4 fail, and the cluster down",
+						"node-2 认为 node-3 和 node-4 都已 fail，集群不可用"),
+			},
 		},
 		{
 			Name:    "stranded",
@@ -69,8 +86,14 @@ func rackSteps() []kit.Step {
 				kit.AtLab("wait 7s"),
 				infoLines(node4, "replication", "role"),
 			},
-			Look:   []kit.Cmd{cli(node4, "cluster nodes | grep master")},
-			Checks: []kit.Check{expect.Down(node3), expectHealth(node4, node3, lab.HealthPFail), staysReplica},
+			Look: []kit.Cmd{cli(node4, "cluster nodes | grep master")},
+			Checks: []kit.Check{
+				expect.Down(node3),
+				withSideChecks(expectHealth(node4, node3, lab.HealthPFail), expectNoReads(node1)).
+					Named("node-4 considers node-3 only pfail, and node-1 replies CLUSTERDOWN",
+						"node-4 只认为 node-3 是 pfail，node-1 回复 CLUSTERDOWN"),
+				withSideChecks(staysReplica, expectWatched(operateWatch)),
+			},
 		},
 		{
 			Name:     "heal",
@@ -78,7 +101,9 @@ func rackSteps() []kit.Step {
 			Commands: []kit.Cmd{kit.AtLab("heal")},
 			Messages: []kit.Messages{kit.See(message.Vote)},
 			Checks: []kit.Check{
-				expect.Role(node4, "master").In(clusterkit.ElectionTimeout), expect.ClusterInfo(node4, "cluster_state", "ok"),
+				withBusRules(expect.Role(node4, "master").In(clusterkit.ElectionTimeout), winsByVotes(node4)).
+					Named("node-4 has been elected, and says role:master", "node-4 已当选，显示 role:master"),
+				expect.ClusterInfo(node4, "cluster_state", "ok"),
 			},
 		},
 	}
@@ -97,7 +122,9 @@ func rankSteps() []kit.Step {
 			Commands: []kit.Cmd{link.command(), cli(node7, "client kill type master"), cli(node1, "set hello redis")},
 			Messages: []kit.Messages{kit.See(message.Write).Of(node5)},
 			Checks: []kit.Check{
-				clusterkit.Stored("hello"), link.expectMade(), expectOffsetBehind(node7, node5),
+				withSideChecks(clusterkit.Stored("hello"), clusterkit.KeyOn(node5, "hello")).
+					Named("the master of hello has that key, and so has node-5", "hello 的主节点和 node-5 上都有这个键"),
+				link.expectMade(), expectOffsetBehind(node7, node5),
 			},
 		},
 		{
@@ -114,7 +141,10 @@ func rankSteps() []kit.Step {
 			},
 			Messages: []kit.Messages{kit.See(message.VoteRequest, message.Vote)},
 			Checks: []kit.Check{
-				expectBoth(expect.OneIsMaster(node5, node7), expect.Down(node1)).In(clusterkit.ElectionTimeout),
+				withSideChecks(expect.Both(expect.OneIsMaster(node5, node7), expect.Down(node1)),
+					expectRankedByOffset(node5, node7),
+				).Named("node-1 is down, and node-5 or node-7, ranked by offset, is a master",
+					"node-1 已不在运行，node-5 和 node-7 按偏移量排名，其一成为主节点").In(clusterkit.ElectionTimeout),
 				expect.Both(expect.ClusterInfo(node2, "cluster_state", "ok"), link.expectHealed()).
 					Named("node-2 reports cluster_state:ok, and the cut is healed", "node-2 报告 cluster_state:ok，且链路已恢复"),
 			},
@@ -125,6 +155,10 @@ func rankSteps() []kit.Step {
 func upkeepSteps() []kit.Step {
 	const tagSlot = "6093" // of "hot"
 	owner := clusterkit.OwnerRole("hot-master", node2, lab.SlotOf("hot"))
+	hasTagged := expect.That("", "", func(ctx context.Context, r *kit.Run) (string, error) {
+		defer r.Cite(ctx, "", "")
+		return expect.Reply(owner.String(), "3", "EXISTS", "{hot}a", "{hot}b", "{hot}c").Probe(ctx, r)
+	})
 	return []kit.Step{
 		{
 			Name:  "skew",
@@ -138,9 +172,11 @@ func upkeepSteps() []kit.Step {
 			},
 			Look: []kit.Cmd{cli(owner.String(), "cluster getkeysinslot "+tagSlot+" 10")},
 			Checks: []kit.Check{
-				expect.RefusedByAny("CROSSSLOT"),
-				expect.Reply(owner.String(), "3", "EXISTS", "{hot}a", "{hot}b", "{hot}c").
-					Named("one master has {hot}a, {hot}b and {hot}c", "{hot}a、{hot}b 和 {hot}c 都在同一个主节点上"),
+				withSideChecks(expect.RefusedByAny("CROSSSLOT"), // c is in another slot of the same master
+					expect.Fails(owner.String(), "CROSSSLOT", "MGET", "{hot}a", "c")),
+				withSideChecks(hasTagged, expectSlotLists(owner.String(), "{hot}a", "{hot}b", "{hot}c")).
+					Named("one master has {hot}a, {hot}b and {hot}c, in one slot",
+						"{hot}a、{hot}b 和 {hot}c 都在同一个主节点的同一个槽里"),
 			},
 		},
 		{
@@ -151,7 +187,11 @@ func upkeepSteps() []kit.Step {
 			Answer:   expect.Answer("down", expect.If(expect.Follows(node2, node6), "replica")),
 			Commands: []kit.Cmd{cli(node6, "cluster failover")},
 			Messages: []kit.Messages{kit.See(message.ManualFailover, message.Vote)},
-			Checks:   []kit.Check{expect.Follows(node2, node6)},
+			Checks: []kit.Check{
+				expectOrderlyHandOver(node2, node6, "hot").
+					Named("node-2 has handed over to node-6, and is its attached replica",
+						"node-2 已交接给 node-6，成为它的从节点且连接正常"),
+			},
 		},
 	}
 }
@@ -169,7 +209,11 @@ func proxyStep() kit.Step {
 		},
 		Commands: []kit.Cmd{cli(other.String(), "incr visits"), kit.AtLab("redis-cli -p {val:proxy-port} incr visits")},
 		Look:     []kit.Cmd{kit.AtLab("redis-cli -p {val:proxy-port} get hello")},
-		Checks:   []kit.Check{clusterkit.Stored("visits"), expectProxyUsed()},
+		Checks: []kit.Check{
+			withSideChecks(clusterkit.Stored("visits"), expect.Moved(other.String(), owner.String(), "GET", "visits")).
+				Named("the master of visits has that key, and another replies MOVED", "visits 的主节点上有这个键，别的主节点回复 MOVED"),
+			expectProxyUsed(),
+		},
 	}
 }
 
@@ -184,6 +228,7 @@ func twoMastersStep() kit.Step {
 	name := kit.Textf("%s considers %s and %s pfail", "%s 认为 %s 和 %s 的状态是 pfail",
 		survivor.String(), first.String(), second.String())
 	suspectsBoth := expect.Both(expect.OfRole(first, suspected), expect.OfRole(second, suspected)).Named(name.En, name.Zh)
+	suspectsBoth = withSideChecks(suspectsBoth, expectWatched(operateWatch))
 	isDown := expect.ClusterInfo(survivor.String(), "cluster_state", "fail")
 	return kit.Step{
 		Name:     "two-masters",
