@@ -70,7 +70,7 @@ func expectWatched(d time.Duration) kit.Check {
 
 // failIsBroadcast returns the rule that the first FAIL about a node goes to the others, which accept it at once.
 func failIsBroadcast(failed string, others ...string) busRule {
-	return func(_ context.Context, r *kit.Run, h busHistory) error {
+	return func(ctx context.Context, r *kit.Run, h busHistory) error {
 		if !hasOneDisturbance(r) || !h.isWhole() || len(ownFailMarks(r, failed)) == 0 {
 			return nil
 		}
@@ -87,7 +87,8 @@ func failIsBroadcast(failed string, others ...string) busRule {
 			mark, found := expect.FirstEvent(r, func(e lab.Event) bool {
 				return e.Node == id && marksFailed(e, failed)
 			})
-			if found && !r.AtMost(mark.At.Sub(fails[i].At), promptPacketTime) {
+			isLate := found && !r.AtMost(mark.At.Sub(fails[i].At), promptPacketTime)
+			if isLate || !expect.Holds(ctx, r, expect.Considers(id, failed, lab.HealthFail)) {
 				return r.Errorf("%s hasn't accepted the FAIL of %s", "%s 没有接受 %s 的 FAIL", id, sender)
 			}
 		}

@@ -97,7 +97,8 @@ func meetAndAssignSteps() []kit.Step {
 				expectThreeMasters(),
 				withAssemblyRules(expect.EachNode(isOnline).In(expect.GossipWithin),
 					staysDownUntilCovered, headersHaveSlots(),
-				).Named("each node has learned the slots from PING and PONG, and is online", "每个节点都从 PING 和 PONG 得知了槽，并已上线"),
+				).Named("each node has learned the slots from PING and PONG, and is online",
+					"每个节点都从 PING 和 PONG 得知了槽，并已上线"),
 			},
 		},
 		{
