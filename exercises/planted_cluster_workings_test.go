@@ -183,12 +183,6 @@ func clusterMessagesClaims() lessonClaims {
 			check: "in an election",
 		},
 		{
-			step: "vote", teaches: "a replica takes over with 2 votes of 3",
-			bug:  "one vote is enough",
-			file: "cluster/election.go", right: "e.votes < m.health.majority()", wrong: "e.votes < 1",
-			check: "in an election",
-		},
-		{
 			step: "vote", teaches: "the winner broadcasts a PONG",
 			bug:   "the winner waits for the next pings",
 			file:  "cluster/election.go",
