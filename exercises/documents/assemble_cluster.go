@@ -55,7 +55,7 @@ func assemblySteps() []kit.Step {
 			Commands: append(meet, cli(node1, "get "+sampleKey)),
 			Messages: []kit.Messages{kit.See(message.Meet).From(node1)},
 			Checks: []kit.Check{
-				withSideChecks(expectAllHaveMet(), expectDownWithoutSlots(node1, sampleKey)).
+				expect.Provided(expectAllHaveMet(), expectDownWithoutSlots(node1, sampleKey)).
 					Named("every node knows all six, but a key without a master gets CLUSTERDOWN",
 						"每个节点都认识全部六个节点，但槽没有主节点时返回 CLUSTERDOWN"),
 			},
@@ -93,7 +93,7 @@ func assemblySteps() []kit.Step {
 			Look:     []kit.Cmd{cli(node2, "cluster info | grep ping")},
 			Messages: pingAndPong(node2),
 			Checks: []kit.Check{
-				withSideChecks(expectGossipingPings(node2), expect.ClusterInfo(node2, "cluster_known_nodes", "6")),
+				expect.Provided(expectGossipingPings(node2), expect.ClusterInfo(node2, "cluster_known_nodes", "6")),
 			},
 		},
 	}
@@ -119,7 +119,7 @@ func sampleSlotSteps() []kit.Step {
 			Commands: []kit.Cmd{kit.At(node2, write), kit.At(node3, "asking"), kit.At(node3, write)},
 			Checks: []kit.Check{
 				expectRefusedWithAsk(node2, node3, sampleKey),
-				withSideChecks(expectImportedValue("new"), expectAskingForOneCommand(node3, sampleKey)).
+				expect.Provided(expectImportedValue("new"), expectAskingForOneCommand(node3, sampleKey)).
 					Named(`on node-3, key:test:2 is "new", and ASKING counts for one command`,
 						`node-3 上 key:test:2 的值是 "new"，且 ASKING 只对一条命令有效`),
 			},
@@ -184,7 +184,6 @@ func expectImportedValue(want string) kit.Check {
 			value = get.Val()
 			return get
 		})
-		r.Cite(ctx, "", "")
 		return value, err
 	})
 }

@@ -107,7 +107,7 @@ func gossipsAboutThree(_ context.Context, r *kit.Run, h busHistory) error {
 func expectGossipingPings(node string) kit.Check {
 	name := kit.Textf("%s exchanges PING and PONG, and knows the slots of all masters",
 		"%s 在收发 PING 和 PONG，并知道所有主节点的槽", node)
-	counted := withSideChecks(expect.BusMessagesRise(node, "ping_sent"), expect.BusMessagesRise(node, "pong_received"),
+	counted := expect.Provided(expect.BusMessagesRise(node, "ping_sent"), expect.BusMessagesRise(node, "pong_received"),
 		expect.BusMessagesRise(node, "ping_received"), expectKnowsMasters(node))
 	return withBusRules(counted, sendsOnlyHeartbeats, headersHaveSlots(), headersHaveRoleAndEpoch(), gossipsAboutThree).
 		Named(name.En, name.Zh)

@@ -76,28 +76,7 @@ func withBusRules(c kit.Check, rules ...busRule) kit.Check {
 		stopBusWatch(r)
 		return "", nil
 	}
-	return withSideChecks(c, kit.Check{Begin: expect.Sequence(expect.MarkTurn, startBusWatch), Probe: judge})
-}
-
-// withSideChecks returns a check that, once c holds, also needs others to hold. It keeps the name and the proof of c,
-// so it takes no more room. The others may thus send commands that c would take for the learner's.
-func withSideChecks(c kit.Check, others ...kit.Check) kit.Check {
-	probe := c.Probe
-	for _, other := range others {
-		c.Begin = expect.Sequence(c.Begin, other.Begin)
-		c.Within = max(c.Within, other.Within)
-	}
-	c.Probe = func(ctx context.Context, r *kit.Run) (string, error) {
-		seen, err := probe(ctx, r)
-		if err != nil {
-			return seen, err
-		}
-		if otherSeen, err := allOf(others...).Probe(ctx, r); err != nil {
-			return otherSeen, err
-		}
-		return seen, nil
-	}
-	return c
+	return expect.Provided(c, kit.Check{Begin: expect.Sequence(expect.MarkTurn, startBusWatch), Probe: judge})
 }
 
 // turnDisturbances returns what has happened to nodes and links during the learner's turn.

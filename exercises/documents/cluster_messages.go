@@ -109,7 +109,7 @@ func meetAndAssignSteps() []kit.Step {
 			},
 			Look: []kit.Cmd{kit.At(node1, "cluster keyslot "+borderKey)},
 			Checks: []kit.Check{
-				withSideChecks(expect.RefusedByAny("MOVED"),
+				expect.Provided(expect.RefusedByAny("MOVED"),
 					expect.Moved(node1, node3, "GET", borderKey), expectOnlyDatabaseZero(node1),
 				).Named("a node has refused your command with MOVED to node-3, and refuses SELECT 1",
 					"有节点用 MOVED 把你的命令指向 node-3，且 SELECT 1 会报错"),
@@ -162,7 +162,7 @@ func borderSlotSteps() []kit.Step {
 			},
 			Messages: []kit.Messages{kit.See(message.Ping, message.Pong).From(node2).To(node1)},
 			Checks: []kit.Check{
-				withSideChecks(expectHandedOver(node2, borderSlot),
+				expect.Provided(expectHandedOver(node2, borderSlot),
 					expectHigherEpoch(node2, node3), expect.Moved(node3, node2, "GET", borderKey),
 				).Named("every node has closed slot 10923, and node-2 owns it with a higher epoch",
 					"每个节点都已结束槽 10923 的迁移，node-2 以更大的纪元持有它"),
@@ -223,7 +223,7 @@ func busMessageSteps() []kit.Step {
 			},
 			Checks: []kit.Check{
 				withBusRules(
-					withSideChecks(expect.Follows(node3, node4).In(expect.GossipWithin), expectKnowsMasters(node3)),
+					expect.Provided(expect.Follows(node3, node4).In(expect.GossipWithin), expectKnowsMasters(node3)),
 					headersHaveSlots(), headersHaveRoleAndEpoch(), gossipsAboutThree,
 				).Named("node-3 has learned all slots and epochs from pings, and replicates node-4",
 					"node-3 从 PING 得知了所有的槽和纪元，并复制 node-4"),

@@ -61,7 +61,6 @@ func expectReadAfterReadOnly(replica, key string) kit.Check {
 			if err != nil {
 				return "", err
 			}
-			r.Cite(ctx, "", "")
 			if reply.Null {
 				return reply.String(), r.Errorf("%s has no value", "%s 没有值", key)
 			}
@@ -73,7 +72,7 @@ func expectReadAfterReadOnly(replica, key string) kit.Check {
 func expectReadOnlyOnRequest(replica, master, key string) kit.Check {
 	name := kit.Textf("%s redirects GET %s to %s, but serves it after READONLY",
 		"%s 把 GET %s 重定向到 %s，先发 READONLY 则返回值", replica, key, master)
-	return withSideChecks(expectReadAfterReadOnly(replica, key), expect.Moved(replica, master, "GET", key)).
+	return expect.Provided(expectReadAfterReadOnly(replica, key), expect.Moved(replica, master, "GET", key)).
 		Named(name.En, name.Zh)
 }
 
@@ -124,7 +123,7 @@ func expectHigherEpoch(master, other string) kit.Check {
 
 // expectThirdMasterFailed expects most masters to have failed node-3 in time, and the cluster to be down.
 func expectThirdMasterFailed() kit.Check {
-	failed := withSideChecks(expect.Considers(node4, node3, lab.HealthFail),
+	failed := expect.Provided(expect.Considers(node4, node3, lab.HealthFail),
 		expectSuspectedOnTime(node3, quickTimeout), expectDownUntilElection())
 	return withBusRules(failed, failNeedsBothMasters(node3, node1, node2), failIsBroadcast(node3, fiveNodes()...)).
 		Named("most masters suspect node-3, so node-4 marks it fail, and reads fail",
@@ -167,7 +166,7 @@ func expectFailureShown() kit.Check {
 		isLogged := slices.ContainsFunc(r.Logs(r.Lab.MustNode(node1)), isOfFailure)
 		return "", expect.ErrorIf(r, hasMarked && !isLogged, "its log doesn't have the failure", "它的日志里没有这次故障")
 	}}
-	return withSideChecks(expect.Considers(node1, node3, lab.HealthFail), flagsWaiting, logs,
+	return expect.Provided(expect.Considers(node1, node3, lab.HealthFail), flagsWaiting, logs,
 		expectSlotsCounted(node1, "cluster_slots_ok", lab.HealthOK),
 		expectSlotsCounted(node1, "cluster_slots_fail", lab.HealthFail),
 	).Named("node-1 considers node-3 fail, and shows each node's flags and slots",

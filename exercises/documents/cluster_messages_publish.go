@@ -23,7 +23,7 @@ func expectPublicationSpread() kit.Check {
 		}
 		return "", tryPublication(ctx, r, others)
 	}}
-	c := withSideChecks(expect.BusMessagesRise(node1, "publish_sent"), append(checks, delivers)...)
+	c := expect.Provided(expect.BusMessagesRise(node1, "publish_sent"), append(checks, delivers)...)
 	c.Begin = expect.Sequence(func(ctx context.Context, r *kit.Run) error {
 		wasDeliveredVal.Set(r, tryPublication(ctx, r, others) == nil) // otherwise the check tries again, and says why
 		return nil

@@ -52,7 +52,7 @@ func expectStoredBySlot(key, asked string) kit.Check {
 	onNoOther := clusterkit.AboutLayout("", "", judge).In(0)
 	name := kit.Textf("%s hashes to slot %d, and only that slot's master has it", "%s 属于槽 %d，且只在这个槽的主节点上",
 		key, slotByFormula(key))
-	return withSideChecks(clusterkit.Stored(key), expectFormulaOn(key, asked), onNoOther).Named(name.En, name.Zh)
+	return expect.Provided(clusterkit.Stored(key), expectFormulaOn(key, asked), onNoOther).Named(name.En, name.Zh)
 }
 
 // expectAskTo is like expect.Moved for ASK.
@@ -71,7 +71,7 @@ func expectAskTo(source, target, key string) kit.Check {
 func expectRefusedWithAsk(source, target, key string) kit.Check {
 	name := kit.Textf("%s has refused your command with ASK, which points to %s",
 		"%s 用 ASK 拒绝了你的命令，并指向 %s", source, target)
-	return withSideChecks(expect.Refused(source, "ASK"), expectAskTo(source, target, key)).Named(name.En, name.Zh)
+	return expect.Provided(expect.Refused(source, "ASK"), expectAskTo(source, target, key)).Named(name.En, name.Zh)
 }
 
 // expectAskingForOneCommand expects the target of a move to redirect a read once any command has followed ASKING.
@@ -93,7 +93,7 @@ func expectAskingForOneCommand(target, key string) kit.Check {
 
 // expectMovedTo returns a sighting's check that also needs the node's MOVED to name the key's master.
 func expectMovedTo(sighting kit.Check, node, master, key string) kit.Check {
-	return withSideChecks(sighting, expect.Moved(node, master, "GET", key)).
+	return expect.Provided(sighting, expect.Moved(node, master, "GET", key)).
 		Named(sighting.Name.En+" to "+master, sighting.Name.Zh+"，并指向 "+master)
 }
 

@@ -79,7 +79,7 @@ func expectHarmlessSilence(master string) kit.Check {
 		return "", expect.ErrorIf(r, slept < quickTimeout-time.Second && hasNodeTimeout(ctx, r, by, quickTimeout),
 			"%s has suspected it before the timeout", "还没超时，%s 就怀疑了它", by)
 	}}
-	slept := withSideChecks(expect.Both(expect.Role(master, "master"), expectDebugSleep(master)), isUnsuspected)
+	slept := expect.Provided(expect.Both(expect.Role(master, "master"), expectDebugSleep(master)), isUnsuspected)
 	return withBusRules(slept, sleepsInSilence(master)).
 		Named(master+" was silent in DEBUG for 1 s or more, and is an unsuspected master",
 			master+" 在 DEBUG 中停顿了至少 1 秒，未被怀疑，仍是主节点")

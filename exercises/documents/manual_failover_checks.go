@@ -51,7 +51,7 @@ func expectOrderlyHandOver(master, replica, key string) kit.Check {
 		return expect.ErrorIf(r, !hasWaited,
 			"%s didn't catch up with the paused %s before the vote", "%s 没有先追平已暂停的 %s 再拉票", replica, master)
 	}
-	c := withSideChecks(expect.Follows(master, replica), expectWritesHeld(master, key))
+	c := expect.Provided(expect.Follows(master, replica), expectWritesHeld(master, key))
 	c = withBusRules(c, catchesUp, winsByVotes(replica))
 	c.Begin = expect.Sequence(c.Begin, func(_ context.Context, r *kit.Run) error {
 		typedLinesVal.Set(r, len(r.Lab.Scenario().Lines))

@@ -43,13 +43,13 @@ func rackSteps() []kit.Step {
 		}, more...)
 	}
 	shard := despiteFaults(needInCharge(node3), needReplicasOf(node3, node4))
-	suspects := withSideChecks(expectHealth(node1, node3, lab.HealthPFail),
+	suspects := expect.Provided(expectHealth(node1, node3, lab.HealthPFail),
 		expectSuspectedOnTime(node3, operateTimeout), expectSlotsCounted(node1, "cluster_slots_pfail", lab.HealthPFail),
 	).Named("after the timeout, node-1 considers node-3 and its slots pfail", "超时之后，node-1 认为 node-3 和它的槽是 pfail")
-	staysTrusted := withSideChecks(expect.Considers(node2, node3, lab.HealthOK),
+	staysTrusted := expect.Provided(expect.Considers(node2, node3, lab.HealthOK),
 		expectWatched(operateWatch), expectReportHeard(node2, node3),
 	).Named("node-2 has one report about node-3, but still considers it ok", "node-2 收到一份关于 node-3 的报告，但仍认为它是 ok")
-	hasFailed := withSideChecks(expectHealth(node2, node3, lab.HealthFail),
+	hasFailed := expect.Provided(expectHealth(node2, node3, lab.HealthFail),
 		expectHealth(node2, node4, lab.HealthFail), expectNoReads(node2))
 	staysReplica := expect.Role(node4, "slave")
 	return []kit.Step{
@@ -89,10 +89,10 @@ func rackSteps() []kit.Step {
 			Look: []kit.Cmd{cli(node4, "cluster nodes | grep master")},
 			Checks: []kit.Check{
 				expect.Down(node3),
-				withSideChecks(expectHealth(node4, node3, lab.HealthPFail), expectNoReads(node1)).
+				expect.Provided(expectHealth(node4, node3, lab.HealthPFail), expectNoReads(node1)).
 					Named("node-4 considers node-3 only pfail, and node-1 replies CLUSTERDOWN",
 						"node-4 只认为 node-3 是 pfail，node-1 回复 CLUSTERDOWN"),
-				withSideChecks(staysReplica, expectWatched(operateWatch)),
+				expect.Provided(staysReplica, expectWatched(operateWatch)),
 			},
 		},
 		{
@@ -122,7 +122,7 @@ func rankSteps() []kit.Step {
 			Commands: []kit.Cmd{link.command(), cli(node7, "client kill type master"), cli(node1, "set hello redis")},
 			Messages: []kit.Messages{kit.See(message.Write).Of(node5)},
 			Checks: []kit.Check{
-				withSideChecks(clusterkit.Stored("hello"), clusterkit.KeyOn(node5, "hello")).
+				expect.Provided(clusterkit.Stored("hello"), clusterkit.KeyOn(node5, "hello")).
 					Named("the master of hello has that key, and so has node-5", "hello 的主节点和 node-5 上都有这个键"),
 				link.expectMade(), expectOffsetBehind(node7, node5),
 			},
@@ -141,7 +141,7 @@ func rankSteps() []kit.Step {
 			},
 			Messages: []kit.Messages{kit.See(message.VoteRequest, message.Vote)},
 			Checks: []kit.Check{
-				withSideChecks(expect.Both(expect.OneIsMaster(node5, node7), expect.Down(node1)),
+				expect.Provided(expect.Both(expect.OneIsMaster(node5, node7), expect.Down(node1)),
 					expectRankedByOffset(node5, node7),
 				).Named("node-1 is down, and node-5 or node-7, ranked by offset, is a master",
 					"node-1 已不在运行，node-5 和 node-7 按偏移量排名，其一成为主节点").In(clusterkit.ElectionTimeout),
@@ -155,10 +155,7 @@ func rankSteps() []kit.Step {
 func upkeepSteps() []kit.Step {
 	const tagSlot = "6093" // of "hot"
 	owner := clusterkit.OwnerRole("hot-master", node2, lab.SlotOf("hot"))
-	hasTagged := expect.That("", "", func(ctx context.Context, r *kit.Run) (string, error) {
-		defer r.Cite(ctx, "", "")
-		return expect.Reply(owner.String(), "3", "EXISTS", "{hot}a", "{hot}b", "{hot}c").Probe(ctx, r)
-	})
+	hasTagged := expect.Reply(owner.String(), "3", "EXISTS", "{hot}a", "{hot}b", "{hot}c")
 	return []kit.Step{
 		{
 			Name:  "skew",
@@ -172,9 +169,9 @@ func upkeepSteps() []kit.Step {
 			},
 			Look: []kit.Cmd{cli(owner.String(), "cluster getkeysinslot "+tagSlot+" 10")},
 			Checks: []kit.Check{
-				withSideChecks(expect.RefusedByAny("CROSSSLOT"), // c is in another slot of the same master
+				expect.Provided(expect.RefusedByAny("CROSSSLOT"), // c is in another slot of the same master
 					expect.Fails(owner.String(), "CROSSSLOT", "MGET", "{hot}a", "c")),
-				withSideChecks(hasTagged, expectSlotLists(owner.String(), "{hot}a", "{hot}b", "{hot}c")).
+				expect.Provided(hasTagged, expectSlotLists(owner.String(), "{hot}a", "{hot}b", "{hot}c")).
 					Named("one master has {hot}a, {hot}b and {hot}c, in one slot",
 						"{hot}a、{hot}b 和 {hot}c 都在同一个主节点的同一个槽里"),
 			},
@@ -210,7 +207,7 @@ func proxyStep() kit.Step {
 		Commands: []kit.Cmd{cli(other.String(), "incr visits"), kit.AtLab("redis-cli -p {val:proxy-port} incr visits")},
 		Look:     []kit.Cmd{kit.AtLab("redis-cli -p {val:proxy-port} get hello")},
 		Checks: []kit.Check{
-			withSideChecks(clusterkit.Stored("visits"), expect.Moved(other.String(), owner.String(), "GET", "visits")).
+			expect.Provided(clusterkit.Stored("visits"), expect.Moved(other.String(), owner.String(), "GET", "visits")).
 				Named("the master of visits has that key, and another replies MOVED", "visits 的主节点上有这个键，别的主节点回复 MOVED"),
 			expectProxyUsed(),
 		},
@@ -228,7 +225,7 @@ func twoMastersStep() kit.Step {
 	name := kit.Textf("%s considers %s and %s pfail", "%s 认为 %s 和 %s 的状态是 pfail",
 		survivor.String(), first.String(), second.String())
 	suspectsBoth := expect.Both(expect.OfRole(first, suspected), expect.OfRole(second, suspected)).Named(name.En, name.Zh)
-	suspectsBoth = withSideChecks(suspectsBoth, expectWatched(operateWatch))
+	suspectsBoth = expect.Provided(suspectsBoth, expectWatched(operateWatch))
 	isDown := expect.ClusterInfo(survivor.String(), "cluster_state", "fail")
 	return kit.Step{
 		Name:     "two-masters",
