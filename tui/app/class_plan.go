@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"redislab/exercises/kit"
+	"redislab/exercises/walkthrough"
 	"redislab/tui/page"
 )
 
@@ -28,11 +29,22 @@ func (m *Model) remainingLessons() (ids []string) {
 	lessons := m.cfg.Chapters[0].Lessons
 	from := max(0, slices.IndexFunc(lessons, func(ex kit.Exercise) bool { return ex.ID == m.cfg.FirstLessonID }))
 	for _, ex := range lessons[from:] {
-		if m.lessonList.IsLeft(ex) {
+		if m.lessonList.IsLeft(ex) && !m.isLaterPractice(ex) {
 			ids = append(ids, ex.ID)
 		}
 	}
 	return ids
+}
+
+// isLaterPractice reports whether a lesson was added to a document after the student had finished that document.
+func (m *Model) isLaterPractice(ex kit.Exercise) bool {
+	for _, d := range walkthrough.Routes() {
+		if at, ok := d.PositionOf(ex.ID, 0); ok {
+			section := d.Sections[at.Section]
+			return section.Number == "+" && len(section.Claims) == 0 && section.WasDoneEarlier(m.lessonList)
+		}
+	}
+	return false
 }
 
 func (m *Model) isPlanDone() bool { return m.cfg.HasClassPlan && len(m.remainingLessons()) == 0 }

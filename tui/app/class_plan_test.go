@@ -1,10 +1,14 @@
 package app
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
 	tea "github.com/charmbracelet/bubbletea"
+
+	"redislab/exercises/documents"
 )
 
 func TestWhereAClassBegins(t *testing.T) {
@@ -39,5 +43,17 @@ func TestNoModeBeforeTheChoice(t *testing.T) {
 	cfg.Mode = ""
 	if view := New(cfg).View(); strings.Contains(view, "mode: ") {
 		t.Errorf("got %v, want it not to contain %q", view, "mode: ")
+	}
+}
+
+func TestAPlanThatWasFinishedBeforeItsPracticeStaysFinished(t *testing.T) {
+	const lastSection = `"documents/build-cluster": {"steps": {"do": ["suspect", "elect"]}}`
+	for lessons, want := range map[string]bool{lastSection: true, "": false} {
+		dir := t.TempDir()
+		progress := []byte(`{"version": 1, "lessons": {` + lessons + `}}`)
+		must(t, os.WriteFile(filepath.Join(dir, "progress.json"), progress, 0o600))
+		if got := newAppDriver(t, dir).isLaterPractice(lessonOf(documents.ProtectID)); got != want {
+			t.Errorf("after {%s}: the practice is left out = %t, want %t", lessons, got, want)
+		}
 	}
 }

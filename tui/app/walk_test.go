@@ -37,7 +37,7 @@ func TestWalkThroughADocument(t *testing.T) {
 	s.press("q") // closes the recap
 	s.wantText("last section")
 	s.press("q")
-	s.wantText("15/15")
+	s.wantText("16/16")
 }
 
 func TestADocumentGoesOnWhereItWasLeft(t *testing.T) {

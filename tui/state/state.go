@@ -41,7 +41,7 @@ type Settings struct {
 	Lang   string    `json:"lang,omitempty"`
 	Mode   string    `json:"mode,omitempty"`
 	Lesson string    `json:"lesson,omitempty"` // the last lesson taken
-	Walk   WalkPlace `json:"walk,omitzero"`    // set if the learner has taken a walkthrough since
+	Walk   WalkPlace `json:"walk,omitzero"`    // the last course: a document with its place, another ID, or "library"
 }
 
 // WalkPlace is the step of a walkthrough at which the learner last started a lab.

@@ -77,7 +77,7 @@ func (c Source) pathLessons() (all []lessonProgress) {
 				l.predictions = append(l.predictions, p)
 			}
 		}
-		l.task = state.BestTaskResult(attempts)
+		l.task = state.TaskOutcome(attempts)
 		l.finished = l.finished || len(l.passedSteps) == len(ex.Steps)
 		if l.finished || len(l.passedSteps) > 0 || c.CanRun(ex) {
 			all = append(all, l)
