@@ -37,8 +37,8 @@ func starAndTreeSteps() []kit.Step {
 			Look:     []kit.Cmd{infoLines(node1, "replication", "lag")},
 			Messages: []kit.Messages{kit.See(message.Ack).WithRepeats().First(2)},
 			Checks: []kit.Check{
-				backedBy(expectAcknowledged(node2), expectAcknowledged(node3), expect.Replicas(node1, 2),
-					expectAckEachSecond(node2), expectAckEachSecond(node3), silentReplica().beforeTurn()).
+				backedBy(expectAcknowledged(node2), expectAcknowledged(node3), silentReplica().beforeTurn(),
+					expectAckEachSecond(node2), expectAckEachSecond(node3), expect.Replicas(node1, 2)).
 					Named("node-1 gets a heartbeat from node-2 and node-3 every second",
 						"node-1 每秒都收到 node-2 和 node-3 的心跳"),
 			},
