@@ -1,9 +1,7 @@
 package documents
 
 import (
-	"context"
 	"slices"
-	"strings"
 	"time"
 
 	"redislab/exercises/internal/clusterkit"
@@ -34,6 +32,12 @@ func buildClusterSteps() []kit.Step {
 	entry := clusterkit.OtherMasterRole("entry", node2, owner)
 	observer := clusterkit.OtherMasterRole("observer", node2, victim)
 	via := entry.String()
+	keepsRunning := backedBy(isOnline(node1), triedBefore("again", tryCreatingAgain)).
+		Named("a second create is refused, and node-1 still serves", "第二次 create 被拒绝，node-1 仍在服务")
+	tagDecides := expectHashed("100", taggedKey1, taggedKey2).
+		Named("only the hash tag 100 decides the slot of both keys", "两个键的槽只由哈希标签 100 决定")
+	isElected := backedBy(expectReplaced(victim, taggedKey1),
+		afterPlainKill(victim, defaultIs15Seconds, suspectedAfterTimeout, electedByMajority(taggedKey1)))
 	return []kit.Step{
 		startSixNodesStep(),
 		createStep(),
@@ -43,7 +47,7 @@ func buildClusterSteps() []kit.Step {
 			Allowed: kit.Allow("refuses"),
 			Answer:  expect.AnswerWhen("refuses", "creates", isCreateRefused),
 			Look:    []kit.Cmd{createCommand()},
-			Checks:  []kit.Check{expect.ClusterInfo(node1, "cluster_state", "ok")},
+			Checks:  []kit.Check{keepsRunning},
 		},
 		{
 			Name:     "tags",
@@ -51,7 +55,7 @@ func buildClusterSteps() []kit.Step {
 			Needs:    healthyCluster(),
 			Commands: []kit.Cmd{clusterCLI(via, "set "+taggedKey1+" a"), clusterCLI(via, "set "+taggedKey2+" b")},
 			Look:     []kit.Cmd{cli(via, "cluster keyslot "+taggedKey1), cli(via, "cluster keyslot "+taggedKey2)},
-			Checks:   []kit.Check{clusterkit.Stored(taggedKey1), clusterkit.Stored(taggedKey2)},
+			Checks:   []kit.Check{tagDecides, expectStoredTogether(taggedKey1, taggedKey2)},
 		},
 		{
 			Name:     "kill",
@@ -61,16 +65,9 @@ func buildClusterSteps() []kit.Step {
 			Commands: []kit.Cmd{kit.AtLab("kill " + victim.String())},
 			Look:     []kit.Cmd{cli(observer.String(), "cluster nodes"), clusterCLI(observer.String(), "get "+taggedKey1)},
 			Checks: []kit.Check{
-				expect.Down(victim.String()), expectReplaced(victim, taggedKey1), clusterkit.Stored(taggedKey1),
+				expect.Down(victim.String()), remarking(isElected, "that takes a timeout and votes", "需要超时和投票"),
+				clusterkit.Stored(taggedKey1),
 			},
 		},
 	}
-}
-
-func isCreateRefused(ctx context.Context, r *kit.Run) (bool, error) {
-	output, err := r.Lab.Exec(ctx, r.Expand(createCommand().Line))
-	if strings.Contains(output, "is not empty") {
-		return true, nil
-	}
-	return false, err
 }

@@ -2,7 +2,6 @@ package documents
 
 import (
 	"context"
-	"time"
 
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/internal/program"
@@ -30,7 +29,7 @@ func keyPlacementSteps() []kit.Step {
 			Roles:    []kit.Role{returning},
 			Needs:    clusterkit.Needs(clusterkit.HealthyExcept(returning), clusterkit.Replaced(returning)),
 			Commands: []kit.Cmd{program.Server(returning.String())},
-			Checks:   []kit.Check{expect.LinkUp(returning.String()).In(expect.GossipWithin)},
+			Checks:   []kit.Check{expectFollowsSuccessor(returning)},
 		},
 		{
 			Name:    "modulo",
@@ -42,11 +41,13 @@ func keyPlacementSteps() []kit.Step {
 		},
 		sortedSetRingStep(),
 		{
-			Name:   "slots",
-			Roles:  []kit.Role{master},
-			Needs:  healthyCluster(needMembers(sixNodes()...)),
-			Look:   []kit.Cmd{kit.At(node1, "cluster keyslot "+myKey1)},
-			Checks: []kit.Check{expectSlotByCRC(myKey1), expect.OfRole(master, ownsKey)},
+			Name:  "slots",
+			Roles: []kit.Role{master},
+			Needs: healthyCluster(needMembers(sixNodes()...)),
+			Look:  []kit.Cmd{kit.At(node1, "cluster keyslot "+myKey1)},
+			Checks: []kit.Check{
+				backedBy(expectSlotByCRC(myKey1), expectCRCForAnyKey()), expect.OfRole(master, ownsKey),
+			},
 		},
 	}
 }
@@ -85,7 +86,9 @@ func severalMastersSteps() []kit.Step {
 			Roles:    []kit.Role{master},
 			Needs:    healthyCluster(),
 			Commands: []kit.Cmd{program.Each(3, clusterCLI(master.String(), "set mykey$i v$i"))},
-			Checks:   []kit.Check{clusterkit.Stored(myKey1), clusterkit.Stored(myKey2), clusterkit.Stored(myKey3)},
+			Checks: []kit.Check{
+				expectStoredInShard(myKey1), expectStoredInShard(myKey2), expectStoredInShard(myKey3),
+			},
 		},
 		{
 			Name:     "replica-read",
@@ -94,45 +97,34 @@ func severalMastersSteps() []kit.Step {
 			Allowed:  kit.Allow("moved"),
 			Answer:   expect.Answer("value", expect.If(expect.Moved(id, master.String(), "GET", myKey1), "moved")),
 			Commands: []kit.Cmd{read, kit.At(id, "readonly"), read, kit.At(id, "readwrite")},
-			Checks:   []kit.Check{moved.Check, served.Check},
+			Checks: []kit.Check{
+				backedBy(moved.Check, triedBefore("readonly", tryReadOnly(id, myKey1))), served.Check,
+			},
 		},
 	}
 }
 
 func pingPongSteps() []kit.Step {
 	needs := healthyCluster(needMembers(sixNodes()...))
-	countPings := cli(node2, "cluster info | grep ping_sent")
+	readCounter := cli(node2, "cluster info | grep ping_sent")
+	gossips := backedBy(expectPong(node2), expectUsualBusPort(node2), expectGossip())
 	return []kit.Step{
 		{
 			Name:     "gossip",
 			Needs:    needs,
 			Look:     []kit.Cmd{cli(node2, "cluster nodes | grep myself")},
 			Messages: pingAndPong(node2),
-			Checks:   []kit.Check{expectPong(node2)},
+			Checks:   []kit.Check{remarking(gossips, "packets carry gossip", "报文带有 gossip")},
 		},
 		{
 			Name:    "ping-rate",
 			Needs:   needs,
 			Allowed: kit.Allow("one"),
 			Answer:  expect.AnswerWhen("ten", "one", pingsOnEveryTick),
-			Look:    []kit.Cmd{countPings, kit.AtLab("wait 5s"), countPings},
-			Checks:  []kit.Check{expect.BusMessagesRise(node2, "ping_sent")},
+			Look:    []kit.Cmd{readCounter, kit.AtLab("wait 5s"), readCounter},
+			Checks:  []kit.Check{expectPingRate()},
 		},
 	}
-}
-
-// pingsOnEveryTick reports whether node-2 sends about ten pings a second, or more.
-func pingsOnEveryTick(ctx context.Context, r *kit.Run) (bool, error) {
-	const minTicks = 9
-	before, err := expect.BusMessages(ctx, r, node2, "ping_sent")
-	if err != nil {
-		return false, err
-	}
-	if err := r.Sleep(ctx, time.Second); err != nil {
-		return false, err
-	}
-	now, err := expect.BusMessages(ctx, r, node2, "ping_sent")
-	return now-before >= minTicks, err
 }
 
 func redirectedReadSteps() []kit.Step {
@@ -144,7 +136,7 @@ func redirectedReadSteps() []kit.Step {
 		Roles:    []kit.Role{master, other, read.Role},
 		Needs:    healthyCluster(clusterkit.HasKey(myKey1, "v1")),
 		Commands: []kit.Cmd{cli(other.String(), "get "+myKey1), clusterCLI(other.String(), "get "+myKey1)},
-		Checks:   []kit.Check{expect.RefusedByAny("MOVED"), read.Check},
+		Checks:   []kit.Check{expectRedirected(other, master, myKey1), read.Check},
 	}}
 }
 
@@ -165,6 +157,8 @@ func suspectAndElectSteps() []kit.Step {
 		}
 		return clusterkit.HealthyExcept(master)(ctx, r, l)
 	}
+	isElected := backedBy(expectReplaced(master, myKey2),
+		afterPlainKill(master, askedPromptly, electedByMajority(myKey2), onlyMastersVoted))
 	return []kit.Step{
 		{
 			Name:     "suspect",
@@ -173,7 +167,7 @@ func suspectAndElectSteps() []kit.Step {
 			Commands: []kit.Cmd{kit.AtLab("kill " + replica.String())},
 			Messages: suspicionsAndFail(),
 			Checks: []kit.Check{
-				expect.Down(replica.String()), expectFailed(observer.String(), replica),
+				expect.Down(replica.String()), expectDeclaredFailed(observer.String(), replica),
 			},
 		},
 		{
@@ -184,7 +178,8 @@ func suspectAndElectSteps() []kit.Step {
 			Commands: []kit.Cmd{program.Server(replica.String()), kit.AtLab("kill " + master.String())},
 			Messages: []kit.Messages{kit.See(message.VoteRequest, message.Vote)},
 			Checks: []kit.Check{
-				expectBoth(expect.Up(replica.String()), expect.Down(master.String())), expectReplaced(master, myKey2),
+				expectBoth(expect.Up(replica.String()), expect.Down(master.String())),
+				remarking(isElected, "only masters vote", "只有主节点投票"),
 			},
 		},
 	}

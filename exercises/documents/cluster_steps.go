@@ -28,8 +28,16 @@ func startSixNodesStep() kit.Step {
 			kit.AtLab("cat node-1/nodes.conf"),
 		},
 		Look:   []kit.Cmd{kit.AtLab("cat node-1/redis.conf")},
-		Checks: []kit.Check{expect.EachNode(inClusterMode)},
+		Checks: []kit.Check{expectNewClusterNodes()},
 	}
+}
+
+func expectNewClusterNodes() kit.Check {
+	each := func(node string) kit.Check {
+		return backedBy(inClusterMode(node), expectOwnNodesFile(node), expectUsualBusPort(node))
+	}
+	return expect.EachNode(each).
+		Named("each node is in cluster mode, with its own nodes.conf and bus port", "每个节点都处于集群模式，有自己的 nodes.conf 和总线端口")
 }
 
 func createCommand() kit.Cmd { return kit.AtLab(program.Create(sixNodes()...).Line + " --cluster-yes") }
@@ -39,9 +47,13 @@ func createStep() kit.Step {
 	return kit.Step{
 		Name:     "create",
 		Needs:    append(started, clusterkit.Needs(needCreatable)...),
+		Do:       noteDefaultTimeout,
 		Commands: []kit.Cmd{createCommand()},
 		Messages: []kit.Messages{kit.See(message.Meet).First(2)},
-		Checks:   []kit.Check{expectThreeMasters(), expectReplicaForEach(), clusterkit.AllReport("cluster_state", "ok")},
+		Checks: []kit.Check{
+			backedBy(expectThreeMasters(), triedBefore("create", tryDecliningCreate)), expectReplicaForEach(),
+			clusterkit.AllReport("cluster_state", "ok"),
+		},
 	}
 }
 
@@ -109,14 +121,6 @@ func expectReplaced(old kit.Role, key string) kit.Check {
 		return clusterkit.SlotTakenOver(slot, owner).Probe(ctx, r)
 	}
 	return clusterkit.AboutOwner(slot, name.En, name.Zh, judge).In(clusterkit.ElectionTimeout)
-}
-
-// expectSlotByCRC expects node-1 to name the slot that the formula gives for a key without a hash tag.
-func expectSlotByCRC(key string) kit.Check {
-	name := kit.Textf("%s hashes to slot %d", "%s 属于槽 %d", key, lab.SlotOf(key))
-	return expect.That(name.En, name.Zh, func(ctx context.Context, r *kit.Run) (string, error) {
-		return clusterkit.VerifySlot(ctx, r, key, key)
-	})
 }
 
 func needReplicaForSlotOf(key string) clusterkit.Rule {

@@ -36,6 +36,7 @@ func resizeLesson() kit.Exercise {
 
 func setUpSteps() []kit.Step {
 	asCreated := healthyCluster(needMembers(sixNodes()...), needThreeMasters)
+	isSound := backedBy(program.CheckPasses(node1), triedBefore("check", tryCheckOnBrokenSlot))
 	return []kit.Step{
 		startSixNodesStep(),
 		createStep(),
@@ -45,13 +46,16 @@ func setUpSteps() []kit.Step {
 			Allowed: kit.Allow("one-more"),
 			Answer:  expect.AnswerWhen("equal", "one-more", areSlotsEven),
 			Look:    []kit.Cmd{cli(node1, "cluster nodes | grep master")},
-			Checks:  []kit.Check{expectThreeMasters(), expectMiddleRangeOwned()},
+			Checks:  []kit.Check{expectThreeMasters(), backedBy(expectMiddleRangeOwned(), expectPlannedRanges())},
 		},
 		{
-			Name:   "check",
-			Needs:  asCreated,
-			Look:   []kit.Cmd{kit.AtLab(program.Check(node1).Line + " | grep -E 'OK|ERR|WARN'")},
-			Checks: []kit.Check{program.CheckPasses(node1), expect.ClusterInfo(node1, "cluster_slots_ok", "16384")},
+			Name:  "check",
+			Needs: asCreated,
+			Look:  []kit.Cmd{kit.AtLab(program.Check(node1).Line + " | grep -E 'OK|ERR|WARN'")},
+			Checks: []kit.Check{
+				remarking(isSound, "it finds a broken slot", "有问题的槽它能发现"),
+				expect.ClusterInfo(node1, "cluster_slots_ok", "16384"),
+			},
 		},
 		{
 			Name:    "info",
@@ -82,7 +86,7 @@ func keySteps() []kit.Step {
 			Allowed:  kit.Allow("redirects"),
 			Answer:   expect.Answer("forwards", expect.If(redirects, "redirects")),
 			Commands: []kit.Cmd{cli(notFoo.String(), "set foo bar"), cli(foo.String(), "set foo bar")},
-			Checks:   []kit.Check{expect.RefusedByAny("MOVED"), clusterkit.Stored("foo")},
+			Checks:   []kit.Check{expectRedirected(notFoo, foo, "foo"), clusterkit.Stored("foo")},
 		},
 		{
 			Name:     "follow",
@@ -90,7 +94,7 @@ func keySteps() []kit.Step {
 			Needs:    healthyCluster(clusterkit.HasKey("foo", "bar")),
 			Commands: []kit.Cmd{clusterCLI(notHello.String(), "set hello world")},
 			Look:     []kit.Cmd{clusterCLI(hello.String(), "get foo")},
-			Checks:   []kit.Check{clusterkit.Stored("hello")},
+			Checks:   []kit.Check{backedBy(clusterkit.Stored("hello"), expectSlotByCRC("hello"))},
 		},
 	}
 }
@@ -113,19 +117,21 @@ func growSteps() []kit.Step {
 	master, replica := newMasterRole(), newReplicaRole()
 	entry, giver := entryRole(master), clusterkit.OtherMasterRole("giver", node1, master)
 	added, via := master.String(), entry.String()
-	const quarter = lab.SlotCount / 4
+	hasJoined := backedBy(expectKnownToAll(master), expectSizeOfMasters(via), triedBefore("join", tryAddingMember(via)))
+	hasSlots := backedBy(expectSomeSlots(master), triedBefore("reshard", tryPlanningReshard(giver, master)))
+	follows := backedBy(expect.Follows(replica.String(), added), triedBefore("replica", tryUnknownMasterID(via)))
 	return []kit.Step{
 		startSparesStep(),
 		{
 			Name:     "join",
 			Roles:    []kit.Role{master, entry},
 			Needs:    append(healthyCluster(needBothKeys, needNoReplica(master)), expect.Running(added)),
-			Do:       addKeys(clusterkit.FillKeyCount),
+			Do:       expect.Sequence(addKeys(clusterkit.FillKeyCount), noteMembership(master)),
 			Allowed:  kit.Allow("none"),
-			Answer:   expect.AnswerWhen("share", "none", hasSlots(master, quarter)),
+			Answer:   answerSlotsOfNewcomer(master),
 			Commands: []kit.Cmd{program.AddNode(added, via)},
 			Messages: []kit.Messages{kit.See(message.Meet).Of(added).First(1)},
-			Checks:   []kit.Check{expectKnownToAll(master), program.CheckPasses(added)},
+			Checks:   []kit.Check{hasJoined, program.CheckPasses(added)},
 		},
 		{
 			Name:     "reshard",
@@ -133,7 +139,7 @@ func growSteps() []kit.Step {
 			Needs:    healthyCluster(needBothKeys, needMembers(added), needNoReplica(master)),
 			Commands: []kit.Cmd{program.ReshardVia(via, slotsToGrow, giver.String(), added)},
 			Look:     []kit.Cmd{clusterCLI(via, "get hello")},
-			Checks:   []kit.Check{expectSomeSlots(master), clusterkit.Stored("hello"), expectMoveEnded(via)},
+			Checks:   []kit.Check{hasSlots, expectNoKeyLost("hello"), expectMoveEnded(via)},
 		},
 		{
 			Name:  "replica",
@@ -142,7 +148,7 @@ func growSteps() []kit.Step {
 				expect.Running(replica.String())),
 			Commands: []kit.Cmd{program.AddReplica(replica.String(), via, added)},
 			Look:     []kit.Cmd{cli(added, "cluster nodes | grep myself")},
-			Checks:   []kit.Check{expect.Follows(replica.String(), added), expectKnownToAll(replica), program.CheckPasses(via)},
+			Checks:   []kit.Check{follows, expectKnownToAll(replica), program.CheckPasses(via)},
 		},
 	}
 }
@@ -159,7 +165,7 @@ func drainSteps() []kit.Step {
 			Roles:    []kit.Role{leaver, entry, taker, count},
 			Needs:    healthyCluster(needBothKeys),
 			Commands: []kit.Cmd{program.ReshardVia(via, count.String(), leaver.String(), taker.String())},
-			Checks:   []kit.Check{goal, clusterkit.Stored("foo"), expectMoveEnded(via)},
+			Checks:   []kit.Check{goal, expectNoKeyLost("foo"), expectMoveEnded(via)},
 		}
 	}
 	drainHalf := func(name, usualTaker, usualBefore, usualHalf string) kit.Step {
@@ -170,8 +176,9 @@ func drainSteps() []kit.Step {
 		return step
 	}
 	first := drainHalf("drain", node1, "5461", "2731")
+	first.Checks[0] = backedBy(first.Checks[0], triedBefore("drain", tryRemovingMaster(leaver, entry)))
 	first.Look = []kit.Cmd{clusterCLI(leaver.String(), "get foo")}
-	last := drain("drain-rest", node2, lastSlotsRole(), expectNoSlots(leaver))
+	last := drain("drain-rest", node2, lastSlotsRole(), backedBy(expectNoSlots(leaver), expectFollowsTaker(leaver)))
 	last.Allowed = kit.Allow("master").Since(version.Redis70, "replica")
 	last.Answer = expect.AnswerWhen("master", "replica", isMemberAndMaster(leaver))
 	last.Look = []kit.Cmd{program.Check(via)}
@@ -189,7 +196,7 @@ func leaveSteps() []kit.Step {
 			Allowed:  kit.Allow("runs"),
 			Answer:   expect.Answer("stops", expect.If(expect.Up(leaver.String()), "runs")),
 			Commands: []kit.Cmd{program.DelNode(leaver.String(), entry.String()), cli(leaver.String(), "ping")},
-			Checks:   []kit.Check{expect.OfRole(leaver, expectForgotten)},
+			Checks:   []kit.Check{expectLeft(leaver)},
 		},
 		{
 			Name:     "orphan",
@@ -208,6 +215,8 @@ func failoverSteps() []kit.Step {
 	entry := entryRole(promoted)
 	dead, via := victim.String(), entry.String()
 	hello, foo := clusterkit.Read("hello-read", "", "hello"), clusterkit.Read("foo-read", "", "foo")
+	isReplaced := backedBy(expectReplaced(victim, "foo"), triedBefore("barrier", tryLeavingMasterAlone))
+	hasSwapped := backedBy(expectSwappedRoles(), triedBefore("manual", tryFailoverOfLaggard(promoted)))
 	return []kit.Step{
 		{
 			Name:     "detect",
@@ -217,7 +226,9 @@ func failoverSteps() []kit.Step {
 			Commands: []kit.Cmd{kit.AtLab("kill " + dead)},
 			Look:     []kit.Cmd{cli(observer.String(), "cluster nodes | grep master")},
 			Messages: suspicionsAndFail(),
-			Checks:   []kit.Check{expect.Down(dead), expectFailed(observer.String(), victim)},
+			Checks: []kit.Check{
+				expect.Down(dead), expectDeclaredFailed(observer.String(), victim, stoppedTheCluster),
+			},
 		},
 		{
 			Name:     "recover",
@@ -227,7 +238,7 @@ func failoverSteps() []kit.Step {
 			Answer:   expect.Answer("master", expect.If(expect.LinkUp(dead), "replica")),
 			Commands: []kit.Cmd{program.Server(dead)},
 			Look:     []kit.Cmd{cli(dead, "cluster nodes")},
-			Checks:   []kit.Check{expect.LinkUp(dead), expectReplaced(victim, "foo")},
+			Checks:   []kit.Check{expectFollowsSuccessor(victim), isReplaced},
 		},
 		{
 			Name:     "manual",
@@ -238,7 +249,7 @@ func failoverSteps() []kit.Step {
 			Look:     []kit.Cmd{cli(promoted.String(), "info replication")},
 			Messages: []kit.Messages{kit.See(message.ManualFailover, message.VoteRequest, message.Vote)},
 			Checks: []kit.Check{
-				expectSwappedRoles(),
+				remarking(hasSwapped, "no write is lost", "不丢失写入"),
 				program.CheckPasses(via), // a node that has heard only from the old master knows no owner of the slots
 			},
 		},
@@ -249,29 +260,6 @@ func failoverSteps() []kit.Step {
 			Commands: []kit.Cmd{clusterCLI(via, "get hello"), clusterCLI(via, "get foo")},
 			Checks:   []kit.Check{hello.Check, foo.Check},
 		},
-	}
-}
-
-// addKeys writes to each master directly, since the lab's cluster client may ask the two new nodes for the slot map.
-func addKeys(count int) expect.Action {
-	return func(ctx context.Context, r *kit.Run) error {
-		l, err := clusterkit.ReadLayout(ctx, r)
-		if err != nil {
-			return err
-		}
-		for _, master := range l.Masters() {
-			pipe := r.Lab.MustNode(master).Client().Pipeline()
-			for i := range count {
-				key := clusterkit.FillKeyName(i)
-				if l.Owner(lab.SlotOf(key)) == master {
-					pipe.SetNX(ctx, key, i, 0)
-				}
-			}
-			if _, err := pipe.Exec(ctx); err != nil {
-				return err
-			}
-		}
-		return nil
 	}
 }
 

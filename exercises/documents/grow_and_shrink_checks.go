@@ -31,9 +31,16 @@ func expectKnownToAll(node kit.Role) kit.Check {
 
 func expectForgotten(node string) kit.Check { return clusterkit.KnownToOthers(node, false) }
 
+// expectLeft expects the cluster to have forgotten a node, and the node to have forgotten the cluster.
+func expectLeft(node kit.Role) kit.Check {
+	isAlone := expect.ClusterInfo(node.String(), "cluster_known_nodes", "1")
+	return remarking(backedBy(expect.OfRole(node, expectForgotten), isAlone), "it is reset", "它已被重置")
+}
+
 // expectMiddleRangeOwned cites the master to which redis-cli gives the odd slot.
 func expectMiddleRangeOwned() kit.Check {
-	return clusterkit.Expect("one of them has the middle range", "其中一个持有中间的一段",
+	return clusterkit.Expect("one of them has the middle range, for which redis-cli plans 5462 slots",
+		"其中一个持有中间的一段，redis-cli 为它规划 5462 个槽",
 		func(r *kit.Run, l clusterkit.Layout) ([]string, error) {
 			owner := l.Owner(lab.SlotCount / 2)
 			return []string{owner}, expect.ErrorIf(r, owner == "", "it has no master", "这一段没有主节点")
@@ -119,13 +126,6 @@ type fact = func(context.Context, *kit.Run) (bool, error)
 func areSlotsEven(ctx context.Context, r *kit.Run) (bool, error) {
 	l, err := clusterkit.ReadLayout(ctx, r)
 	return !slices.ContainsFunc(l.Masters(), func(id string) bool { return l.Slots(id) != l.Slots(l.Owner(0)) }), err
-}
-
-func hasSlots(node kit.Role, count int) fact {
-	return func(ctx context.Context, r *kit.Run) (bool, error) {
-		l, err := clusterkit.ReadLayout(ctx, r)
-		return l.Slots(node.In(r)) == count, err
-	}
 }
 
 func isMemberAndMaster(node kit.Role) fact {

@@ -2,7 +2,9 @@ package documents
 
 import (
 	"context"
+	"errors"
 	"slices"
+	"strings"
 
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
@@ -12,6 +14,8 @@ import (
 
 // SlotsAndSettingsID is the ID of the lesson for the second document's first two sections.
 const SlotsAndSettingsID = ChapterID + "/slots-and-settings"
+
+const allowReadsDirective = "cluster-allow-reads-when-down"
 
 // slotsAndSettingsLesson: the learner meets the limits of a running cluster, and loses a whole shard.
 func slotsAndSettingsLesson() kit.Exercise {
@@ -26,6 +30,10 @@ func slotsAndSettingsLesson() kit.Exercise {
 func slotLimitSteps(master kit.Role) []kit.Step {
 	id := master.String()
 	refusesTwoSlots := expect.Fails(id, "CROSSSLOT", "MGET", "hello", "bar")
+	inTransaction := triedBefore("transaction", tryTwoSlotsInTransaction(id, "hello", "bar"))
+	isRefused := backedBy(expect.RefusedByAny("CROSSSLOT"), inTransaction)
+	shareSlot := backedBy(expectStoredTogether("hello", "{hello}bar"), expectHashed("hello", "hello", "{hello}bar"),
+		expectSlotByCRC("bar"))
 	return []kit.Step{
 		{
 			Name:    "batch",
@@ -36,13 +44,15 @@ func slotLimitSteps(master kit.Role) []kit.Step {
 			Commands: []kit.Cmd{
 				kit.At(id, "mset hello world bar 1"), kit.At(id, "mset hello world {hello}bar 1"), cli(id, "select 1"),
 			},
-			Checks: []kit.Check{expect.RefusedByAny("CROSSSLOT"), clusterkit.Stored("hello"), clusterkit.Stored("{hello}bar")},
+			Checks: []kit.Check{
+				remarking(isRefused, "a transaction too", "事务也一样"), shareSlot, expect.Fails(id, "ERR", "SELECT", "1"),
+			},
 		},
 	}
 }
 
 func clusterSettingSteps(master kit.Role) []kit.Step {
-	const coverage, allowReads = clusterkit.FullCoverageDirective, "cluster-allow-reads-when-down"
+	const coverage, allowReads = clusterkit.FullCoverageDirective, allowReadsDirective
 	const factor, barrier = "cluster-slave-validity-factor", clusterkit.MigrationBarrierDirective
 	id, shard := master.String(), newLostShard()
 	roles := []kit.Role{master, shard.master, shard.replica}
@@ -54,18 +64,21 @@ func clusterSettingSteps(master kit.Role) []kit.Step {
 	refusesReads := expect.Fails(id, "CLUSTERDOWN", "GET", "hello").In(clusterkit.ElectionTimeout)
 	return []kit.Step{
 		{
-			Name:   "settings",
-			Roles:  []kit.Role{master},
-			Needs:  append(healthyCluster(), needSetting(barrier, "1")),
-			Look:   []kit.Cmd{kit.At(id, "config get "+factor), kit.At(id, "config get "+barrier)},
-			Checks: []kit.Check{expect.Config(id, barrier, "1")},
+			Name:  "settings",
+			Roles: []kit.Role{master},
+			Needs: append(healthyCluster(), needSetting(barrier, "1")),
+			Look:  []kit.Cmd{kit.At(id, "config get "+factor), kit.At(id, "config get "+barrier)},
+			Checks: []kit.Check{
+				expectOldName(id, factor, clusterkit.ValidityFactorDirective), expect.Config(id, barrier, "1"),
+			},
 		},
 		{
 			Name:     "shard",
 			Roles:    roles,
 			Needs:    append(clusterkit.Needs(shard.needOthers), needSetting(coverage, "yes"), needSetting(allowReads, "no")),
+			Do:       shard.saveNodesFile,
 			Allowed:  kit.Allow("nothing"),
-			Answer:   expect.Answer("reads", expect.If(refusesReads, "nothing")),
+			Answer:   answerWhatIsServed(master),
 			Commands: []kit.Cmd{shard.kill(), kit.AtLab("wait 7s"), kit.At(id, "get hello")},
 			Checks: []kit.Check{
 				expectBothDown(shard.master.String(), shard.replica.String()), expectFailed(id, shard.master), refusesReads,
@@ -80,9 +93,77 @@ func clusterSettingSteps(master kit.Role) []kit.Step {
 			Commands: []kit.Cmd{ // a master that has just been restored refuses writes for 2 s
 				kit.At(id, "config set "+coverage+" no"), kit.AtLab("wait 3s"), kit.At(id, "set hello again"),
 			},
-			Checks: []kit.Check{expect.Config(id, coverage, "no"), expect.Get(id, "hello", "again")},
+			Checks: []kit.Check{expect.Config(id, coverage, "no"), expectServesAlone(id)},
 		},
 	}
+}
+
+// expectOldName expects CONFIG GET to know a setting by the name that the document uses.
+func expectOldName(node, old, current string) kit.Check {
+	name := kit.Textf("%s has the setting %s", "%s 有配置项 %s", node, old)
+	return expect.That(name.En, name.Zh, func(ctx context.Context, r *kit.Run) (string, error) {
+		want, err := expect.ConfigValue(ctx, r, node, current)
+		if err != nil {
+			return "", err
+		}
+		return expect.Config(node, old, want).Probe(ctx, r)
+	})
+}
+
+// answerWhatIsServed tries a read and a write while a shard is lost. If both are refused, it also tries the exception
+// that the explanation names.
+func answerWhatIsServed(master kit.Role) func(context.Context, *kit.Run) (string, error) {
+	return func(ctx context.Context, r *kit.Run) (string, error) {
+		id := master.In(r)
+		reads, readErr := isServed(ctx, r, id, "GET", "hello")
+		writes, writeErr := isServed(ctx, r, id, "DEL", "{hello}no-such-key")
+		switch err := errors.Join(readErr, writeErr); {
+		case err != nil:
+			return "", err
+		case writes:
+			return "all", nil
+		case reads:
+			return "reads", nil
+		}
+		return "nothing", tryReadsWhenDown(context.WithoutCancel(ctx), r, id)
+	}
+}
+
+func isServed(ctx context.Context, r *kit.Run, node string, args ...string) (bool, error) {
+	reply, err := expect.Send(ctx, r, node, args...)
+	return !strings.HasPrefix(reply.Text, "CLUSTERDOWN"), err
+}
+
+// tryReadsWhenDown allows reads for a moment. It takes another master than the step's, whose needs forbid that setting.
+func tryReadsWhenDown(ctx context.Context, r *kit.Run, except string) error {
+	l, err := clusterkit.ReadLayout(ctx, r)
+	others := runningOf(r, without(l.Masters(), except)...)
+	if err != nil || len(others) == 0 {
+		return err
+	}
+	id := others[0]
+	before, err := expect.ConfigValue(ctx, r, id, allowReadsDirective)
+	if err != nil {
+		return err
+	}
+	set := func(value string) error {
+		return clusterkit.SendHidden(ctx, r, id, "config set "+allowReadsDirective+" "+value)
+	}
+	setErr := set("yes")
+	reads, readErr := isServed(ctx, r, id, "GET", keyOfMaster(l, id))
+	if err := errors.Join(setErr, readErr, set(before)); err != nil {
+		return err
+	}
+	return expect.ErrorIf(r, !reads, "%s refuses reads despite %s yes", "%s 在 %s yes 下仍拒绝读请求", id, allowReadsDirective)
+}
+
+// expectServesAlone expects a master to have the learner's write, while masters that require full coverage stay down.
+func expectServesAlone(master string) kit.Check {
+	c := expect.Get(master, "hello", "again")
+	others := aboutLayout(func(ctx context.Context, r *kit.Run, l clusterkit.Layout) (string, error) {
+		return probeEach(ctx, r, runningOf(r, l.Masters()...), expectDownIfStrict)
+	})
+	return remarking(backedBy(c, others), "other masters need the setting too", "其他主节点也要设置")
 }
 
 // lostShard is the master of the last slot with its replica, which the learner kills together.
@@ -101,6 +182,14 @@ func (s lostShard) nodes(r *kit.Run) []string { return []string{s.replica.In(r),
 
 func (s lostShard) kill() kit.Cmd {
 	return kit.AtLab("kill " + s.replica.String() + " " + s.master.String())
+}
+
+// saveNodesFile has the master write the file that a later step reads. Until then, that may be the one from the lab.
+func (s lostShard) saveNodesFile(ctx context.Context, r *kit.Run) error {
+	if !isRunning(r, s.master.In(r)) {
+		return nil
+	}
+	return clusterkit.SendHidden(ctx, r, s.master.In(r), "cluster saveconfig")
 }
 
 // needOthers needs a cluster in which only nodes of the shard are down.
