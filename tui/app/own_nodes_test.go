@@ -367,7 +367,8 @@ func TestKeysWrittenAfterAPassSurviveTheNextStep(t *testing.T) {
 
 func TestAnUnknownPasswordIsExplained(t *testing.T) {
 	inSecondStep(t, "inproc", func(t *testing.T, b *builder) {
-		must(t, b.session.Lab().Do(t.Context(), "redis-cli -p node-3 config set requirepass secret"))
+		const hash = "2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b" // the lab finds a plain one
+		must(t, b.session.Lab().Do(t.Context(), "redis-cli -p node-3 acl setuser default resetpass '#"+hash+"'"))
 		b.leave()
 		b.goOnUntil("don't know your password")
 		b.wantKeys("a b", "? NOAUTH")
