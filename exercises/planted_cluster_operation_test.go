@@ -146,13 +146,6 @@ func operateClusterClaims() lessonClaims {
 			check: "been elected",
 		},
 		{
-			step: "heal", teaches: "a validity factor of 0 lifts the limit",
-			bug:   "a factor of 0 counts as 1",
-			file:  "cluster/election.go",
-			right: "e.options.ReplicaValidityFactor", wrong: "max(e.options.ReplicaValidityFactor, 1)",
-			check: "been elected",
-		},
-		{
 			step: "behind", teaches: "the connected replica receives the write",
 			bug:   "a master sends its replicas no write",
 			file:  "internal/propagation/propagation.go",

@@ -46,7 +46,7 @@ func findTheSlotClaims() lessonClaims {
 			step: "jitter", teaches: "only a silence longer than the timeout is suspicious",
 			bug:   "a fifth of the timeout is enough",
 			file:  "cluster/tick.go",
-			right: "min(waited, silent) > timeout", wrong: "min(waited, silent) > timeout/5",
+			right: "min(waited, silent) > timeout", wrong: "silent > timeout/5",
 			check: "unsuspected",
 		},
 	}}

@@ -18,29 +18,38 @@ const heartbeatSample = 30
 
 func isPingOrPong(p lab.BusPacket) bool { return p.Type == bus.Ping || p.Type == bus.Pong }
 
-// latestPackets returns the sample of the packets that match, or an error while there are too few.
-func latestPackets(r *kit.Run, h busHistory, match func(lab.BusPacket) bool) ([]lab.BusPacket, error) {
-	all := h.where(match)
+// latestHeartbeats returns that sample, or an error while there are too few.
+func latestHeartbeats(r *kit.Run, h busHistory) ([]lab.BusPacket, error) {
+	all := h.where(isPingOrPong)
 	if len(all) < heartbeatSample {
-		return nil, r.Errorf("the lab is still listening to the bus", "实验环境还在监听集群总线")
+		return nil, stillListening(r)
 	}
 	return all[len(all)-heartbeatSample:], nil
 }
 
-// sendsOnlyHeartbeats is the rule that members of a healthy cluster send neither MEET nor FAIL.
+// sendsOnlyHeartbeats is the rule that members of a healthy cluster send neither MEET nor FAIL. It judges the latest
+// two seconds, so it sees what nodes send once a second, and forgets what the learner has caused.
 func sendsOnlyHeartbeats(_ context.Context, r *kit.Run, h busHistory) error {
-	isMisplaced := func(p lab.BusPacket) bool { return p.Type == bus.Meet || p.Type == bus.Fail }
-	sample, err := latestPackets(r, h, func(p lab.BusPacket) bool { return isPingOrPong(p) || isMisplaced(p) })
-	if i := slices.IndexFunc(sample, isMisplaced); i >= 0 {
-		return r.Errorf("%s has sent a %s packet", "%s 发送了 %s 消息", sample[i].From, sample[i].Type)
+	from := r.Lab.Clock().Now().Add(-2 * time.Second)
+	if from.Before(h.since) {
+		return stillListening(r)
 	}
-	return err
+	for _, p := range h.where(func(p lab.BusPacket) bool { return p.At.After(from) }) {
+		if p.Type == bus.Meet || p.Type == bus.Fail {
+			return r.Errorf("%s has sent a %s packet", "%s 发送了 %s 消息", p.From, p.Type)
+		}
+	}
+	return nil
+}
+
+func stillListening(r *kit.Run) error {
+	return r.Errorf("the lab is still listening to the bus", "实验环境还在监听集群总线")
 }
 
 // headerRule returns the rule that each heartbeat agrees with its sender's own line of CLUSTER NODES.
 func headerRule(part kit.Text, agrees func(lab.BusPacket, *lab.Member) bool) busRule {
 	return func(ctx context.Context, r *kit.Run, h busHistory) error {
-		sample, err := latestPackets(r, h, isPingOrPong)
+		sample, err := latestHeartbeats(r, h)
 		if err != nil {
 			return err
 		}
@@ -80,7 +89,7 @@ func headersHaveRoleAndEpoch() busRule {
 // gossipsAboutThree is the rule that the fullest PING and the fullest PONG each tell of three other nodes. Suspected
 // nodes come on top. It holds for clusters of 5 to 39 nodes.
 func gossipsAboutThree(_ context.Context, r *kit.Run, h busHistory) error {
-	sample, err := latestPackets(r, h, isPingOrPong)
+	sample, err := latestHeartbeats(r, h)
 	if err != nil {
 		return err
 	}
