@@ -118,10 +118,10 @@ func resizeMoveClaims() []claim {
 			check: "the answer is: a replica",
 		},
 		{
-			step: "leave", teaches: "del-node tells all other nodes to forget the node",
-			bug:  "only the masters forget it",
-			file: "cli/cluster_add_remove.go", right: "without(m.nodes, n)", wrong: "masters",
-			check: "no other node knows",
+			step: "leave", teaches: "del-node resets the node, which keeps running",
+			bug:  "CLUSTER RESET does nothing",
+			file: "cluster/command_nodes.go", right: "m.reset(hard)",
+			check: "it is reset",
 		},
 		{
 			step: "orphan", teaches: "CLUSTER REPLICATE gives a replica another master",
