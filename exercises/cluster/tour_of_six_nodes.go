@@ -27,7 +27,8 @@ func tourLesson() kit.Exercise {
 	return clusterkit.WithLessonDefaults(kit.Exercise{
 		ID: TourID,
 		Topology: func() lab.Topology {
-			return clusterkit.SixNodes().With(lab.Set(clusterkit.NodeTimeoutDirective, fmt.Sprint(tourNodeTimeout.Milliseconds())))
+			ms := fmt.Sprint(tourNodeTimeout.Milliseconds())
+			return clusterkit.SixNodes().With(lab.Set(clusterkit.NodeTimeoutDirective, ms))
 		},
 		Short: func(t lab.Topology) lab.Topology { return t },
 		Begin: clusterkit.FillMasters,

@@ -37,7 +37,7 @@ func starAndTreeSteps() []kit.Step {
 			Look:     []kit.Cmd{infoLines(node1, "replication", "lag")},
 			Messages: []kit.Messages{kit.See(message.Ack).WithRepeats().First(2)},
 			Checks: []kit.Check{
-				backedBy(expectAcknowledged(node2), expectAcknowledged(node3), silentReplica().beforeTurn(),
+				expect.Provided(expectAcknowledged(node2), expectAcknowledged(node3), silentReplica().beforeTurn(),
 					expectAckEachSecond(node2), expectAckEachSecond(node3), expect.Replicas(node1, 2)).
 					Named("node-1 gets a heartbeat from node-2 and node-3 every second",
 						"node-1 每秒都收到 node-2 和 node-3 的心跳"),
@@ -58,7 +58,7 @@ func starAndTreeSteps() []kit.Step {
 			},
 			Messages: []kit.Messages{kit.See(message.Write)},
 			Checks: []kit.Check{
-				backedBy(expect.Follows(node3, node2), expectUnlisted(node3, node1)).
+				expect.Provided(expect.Follows(node3, node2), expectUnlisted(node3, node1)).
 					Named("node-3 replicates node-2, and node-1 sends it nothing", "node-3 复制 node-2，node-1 不再向它发送写入"),
 				expect.Get(node3, "hello", "tree"),
 			},
@@ -80,10 +80,10 @@ func detachAndSwitchSteps() []kit.Step {
 				cli(node3, "set stray 1"), cli(node3, "slaveof no one"), cli(node3, "get hello"), cli(node3, "set stray 1"),
 			},
 			Checks: []kit.Check{
-				backedBy(expect.Role(node3, "master"), expectUnlisted(node3, node1), expectUnlisted(node3, node2)).
+				expect.Provided(expect.Role(node3, "master"), expectUnlisted(node3, node1), expectUnlisted(node3, node2)).
 					Named("node-3 is a master, and gets no writes from node-1 or node-2",
 						"node-3 是主节点，不再收到 node-1 或 node-2 的写入"),
-				backedBy(expect.Get(node3, "stray", "1"), hasHello, checkOf(defaultRefusal().judge)).
+				expect.Provided(expect.Get(node3, "stray", "1"), hasHello, expect.Condition(defaultRefusal().judge)).
 					Named("node-3 was read-only, keeps hello, and now has stray 1",
 						"node-3 原先只读，现在保留着 hello，stray 为 1"),
 			},
@@ -121,7 +121,7 @@ func laggingReplicaSteps() []kit.Step {
 				expect.Both(expectReconnect(node3), expectReconnect(node2)).
 					Named("node-2 and node-3 have got a partial resync from node-1",
 						"node-2 和 node-3 都从 node-1 完成了部分复制"),
-				backedBy(expect.Get(node3, "hello", "again"), expect.InSync(node3, node1), expectNoRunIDInPSync(node3)),
+				expect.Provided(expect.Get(node3, "hello", "again"), expect.InSync(node3, node1), expectNoRunIDInPSync(node3)),
 			},
 		},
 		{
@@ -133,7 +133,7 @@ func laggingReplicaSteps() []kit.Step {
 			Look: []kit.Cmd{infoLines(node1, "replication", "offset")},
 			Checks: []kit.Check{
 				link.expectMade(),
-				backedBy(expectOffsetBehind(node3, node1),
+				expect.Provided(expectOffsetBehind(node3, node1),
 					expectNothingMoreAcknowledged(node3), expectServesGet(node3)).
 					Named("node-3 has a lower offset than node-1, and still serves reads",
 						"node-3 的偏移量落后于 node-1，但仍可读取"),
@@ -151,7 +151,7 @@ func laggingReplicaSteps() []kit.Step {
 			Checks: []kit.Check{
 				expect.Both(expect.Config(node1, "min-slaves-to-write", "2"), expect.Config(node1, "min-slaves-max-lag", "2")).
 					Named("node-1 needs two replicas with a lag of at most 2 s", "node-1 要求有两个延迟不超过 2 秒的从节点"),
-				backedBy(expect.Refused(node1, "NOREPLICAS"),
+				expect.Provided(expect.Refused(node1, "NOREPLICAS"),
 					writeWithEnoughReplicas().beforeTurn(), expectLagOver(node3, 2), expectServesGet(node1)).
 					Named("node-1 has refused a write with NOREPLICAS, because node-3 lags",
 						"node-3 延迟过大，node-1 用 NOREPLICAS 拒绝了写入"),

@@ -32,11 +32,11 @@ func buildClusterSteps() []kit.Step {
 	entry := clusterkit.OtherMasterRole("entry", node2, owner)
 	observer := clusterkit.OtherMasterRole("observer", node2, victim)
 	via := entry.String()
-	keepsRunning := backedBy(isOnline(node1), triedBefore("again", tryCreatingAgain)).
+	keepsRunning := expect.Provided(isOnline(node1), triedBefore("again", tryCreatingAgain)).
 		Named("a second create is refused, and node-1 still serves", "第二次 create 被拒绝，node-1 仍在服务")
 	tagDecides := expectHashed("100", taggedKey1, taggedKey2).
 		Named("only the hash tag 100 decides the slot of both keys", "两个键的槽只由哈希标签 100 决定")
-	isElected := backedBy(expectReplaced(victim, taggedKey1),
+	isElected := expect.Provided(expectReplaced(victim, taggedKey1),
 		afterPlainKill(victim, defaultIs15Seconds, suspectedAfterTimeout, electedByMajority(taggedKey1)))
 	return []kit.Step{
 		startSixNodesStep(),

@@ -46,7 +46,7 @@ func keyPlacementSteps() []kit.Step {
 			Needs: healthyCluster(needMembers(sixNodes()...)),
 			Look:  []kit.Cmd{kit.At(node1, "cluster keyslot "+myKey1)},
 			Checks: []kit.Check{
-				backedBy(expectSlotByCRC(myKey1), expectCRCForAnyKey()), expect.OfRole(master, ownsKey),
+				expect.Provided(expectSlotByCRC(myKey1), expectCRCForAnyKey()), expect.OfRole(master, ownsKey),
 			},
 		},
 	}
@@ -98,7 +98,7 @@ func severalMastersSteps() []kit.Step {
 			Answer:   expect.Answer("value", expect.If(expect.Moved(id, master.String(), "GET", myKey1), "moved")),
 			Commands: []kit.Cmd{read, kit.At(id, "readonly"), read, kit.At(id, "readwrite")},
 			Checks: []kit.Check{
-				backedBy(moved.Check, triedBefore("readonly", tryReadOnly(id, myKey1))), served.Check,
+				expect.Provided(moved.Check, triedBefore("readonly", tryReadOnly(id, myKey1))), served.Check,
 			},
 		},
 	}
@@ -107,7 +107,7 @@ func severalMastersSteps() []kit.Step {
 func pingPongSteps() []kit.Step {
 	needs := healthyCluster(needMembers(sixNodes()...))
 	readCounter := cli(node2, "cluster info | grep ping_sent")
-	gossips := backedBy(expectPong(node2), expectUsualBusPort(node2), expectGossip())
+	gossips := expect.Provided(expectPong(node2), expectUsualBusPort(node2), expectGossip())
 	return []kit.Step{
 		{
 			Name:     "gossip",
@@ -157,7 +157,7 @@ func suspectAndElectSteps() []kit.Step {
 		}
 		return clusterkit.HealthyExcept(master)(ctx, r, l)
 	}
-	isElected := backedBy(expectReplaced(master, myKey2),
+	isElected := expect.Provided(expectReplaced(master, myKey2),
 		afterPlainKill(master, askedPromptly, electedByMajority(myKey2), onlyMastersVoted))
 	return []kit.Step{
 		{

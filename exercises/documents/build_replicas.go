@@ -65,7 +65,7 @@ func replicationSteps() []kit.Step {
 			Answer:   expect.Shown(expect.If(refused, "refuses")),
 			Commands: []kit.Cmd{cli(node2, "set name queen")},
 			Checks: []kit.Check{
-				backedBy(refused, writeOnReplica().beforeTurn()).
+				expect.Provided(refused, writeOnReplica().beforeTurn()).
 					Named("a node has refused your write with READONLY, and no other node gets it",
 						"有节点用 READONLY 拒绝了你的写入，其他节点也收不到它"),
 				expectCopy(node2, node1),
@@ -76,11 +76,11 @@ func replicationSteps() []kit.Step {
 
 // expectListedReplica expects both ends to report a replica's link to node-1.
 func expectListedReplica(replica string) kit.Check {
-	return backedBy(expect.Follows(replica, node1), expectAcknowledged(replica))
+	return expect.Provided(expect.Follows(replica, node1), expectAcknowledged(replica))
 }
 
 func expectReadableCopy(replica string) kit.Check {
-	return backedBy(expectCopy(replica, node1), expectServesGet(replica))
+	return expect.Provided(expectCopy(replica, node1), expectServesGet(replica))
 }
 
 // needTrueCopies needs the running replicas to have the data of node-1.
@@ -122,7 +122,7 @@ func replicaFailureSteps() []kit.Step {
 			Messages: []kit.Messages{kit.See(message.PSync).Of(dead.String())},
 			Checks: []kit.Check{
 				expect.Follows(dead.String(), node1),
-				backedBy(expectCopy(dead.String(), node1), expectOnlyMissingWrites(dead.String())).
+				expect.Provided(expectCopy(dead.String(), node1), expectOnlyMissingWrites(dead.String())).
 					Named(dead.String()+" has got what it missed from node-1", dead.String()+" 从 node-1 补齐了错过的数据"),
 			},
 		},
@@ -146,7 +146,7 @@ func passwordStep() kit.Step {
 			cli(node3, `config set masterauth ""`),
 		},
 		Checks: []kit.Check{
-			backedBy(expect.Refused(node1, "NOAUTH"), expectLoggedRefusal(node2)).
+			expect.Provided(expect.Refused(node1, "NOAUTH"), expectLoggedRefusal(node2)).
 				Named("node-1 has refused node-2, whose log says NOAUTH", "node-1 拒绝过 node-2，后者的日志里有 NOAUTH"),
 			expectAtSomeTime(expectOnlyNode3LoggedIn()),
 			expect.Both(expect.Config(node1, "requirepass", ""), expect.Config(node3, "masterauth", "")).
@@ -235,11 +235,11 @@ func masterFailureSteps() []kit.Step {
 			Answer:   expect.Answer("nobody", expect.If(expect.OneIsMaster(node2, node3), "replica")),
 			Commands: []kit.Cmd{kit.AtLab("stop " + node1), cli(node2, "get name"), cli(node2, "set name queen")},
 			Checks: []kit.Check{
-				backedBy(expect.Down(node1), expectSavedByStop(node1, node2)).
+				expect.Provided(expect.Down(node1), expectSavedByStop(node1, node2)).
 					Named("node-1 is down, and a stop has saved its keys", "node-1 已不在运行，stop 保存了它的键"),
-				backedBy(orphans, refusalBy(node2, node3).once(afterEndOf(node1, orphans)), expectLongAfterEnd(node1)).
+				expect.Provided(orphans, refusalBy(node2, node3).once(afterEndOf(node1, orphans)), expectLongAfterEnd(node1)).
 					Named("node-2 and node-3 stay replicas, and take no writes", "node-2 和 node-3 仍是从节点，不接受写入"),
-				backedBy(expectAnyKey(node2), expectServesGet(node2)),
+				expect.Provided(expectAnyKey(node2), expectServesGet(node2)),
 			},
 		},
 		replicaRoutineStep(),
@@ -250,7 +250,7 @@ func masterFailureSteps() []kit.Step {
 			Commands: []kit.Cmd{program.Server(node1), write.command()},
 			Look:     []kit.Cmd{cli(node3, "get name")},
 			Checks: []kit.Check{
-				backedBy(write.check(), expectLoadedKeys(node1)).
+				expect.Provided(write.check(), expectLoadedKeys(node1)).
 					Named("node-1 has the keys of its snapshot, and a new key or value", "node-1 上有快照里的键，还有新的键或值"),
 				expectCopy(node2, node1), expectCopy(node3, node1),
 			},

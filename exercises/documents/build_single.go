@@ -19,13 +19,13 @@ func singleLesson() kit.Exercise {
 				Needs:    []kit.Need{expect.NoFaults},
 				Commands: []kit.Cmd{program.Server(node1)},
 				Look:     []kit.Cmd{kit.AtLab("cat node-1/redis.conf")},
-				Checks:   []kit.Check{backedBy(expect.Role(node1, "master"), expectFilesOfStart(node1))},
+				Checks:   []kit.Check{expect.Provided(expect.Role(node1, "master"), expectFilesOfStart(node1))},
 			},
 			{
 				Name:     "write",
 				Needs:    []kit.Need{expect.NoFaults, expect.Running(node1)},
 				Commands: []kit.Cmd{cli(node1, "set name king"), cli(node1, "get name")},
-				Checks:   []kit.Check{backedBy(expectAnyKey(node1), storeAndReadBack(node1).beforeTurn())},
+				Checks:   []kit.Check{expect.Provided(expectAnyKey(node1), storeAndReadBack(node1).beforeTurn())},
 			},
 		},
 	}

@@ -67,7 +67,7 @@ func expectStoredInShard(key string) kit.Check {
 			return expectNoKeyInSlot(id, key)
 		})
 	})
-	return backedBy(clusterkit.Stored(key), copies).Named(name.En, name.Zh)
+	return expect.Provided(clusterkit.Stored(key), copies).Named(name.En, name.Zh)
 }
 
 func expectNoKeyInSlot(node, key string) kit.Check {
@@ -79,7 +79,7 @@ func expectNoKeyInSlot(node, key string) kit.Check {
 func expectRedirected(other, owner kit.Role, key string) kit.Check {
 	namesOwner := expect.Moved(other.String(), owner.String(), "GET", key)
 	keepsNoCopy := expectNoKeyInSlot(other.String(), key)
-	c := backedBy(expect.RefusedByAny("MOVED"), namesOwner, keepsNoCopy, expectSlotByCRC(key))
+	c := expect.Provided(expect.RefusedByAny("MOVED"), namesOwner, keepsNoCopy, expectSlotByCRC(key))
 	return remarking(c, "it names the slot's master", "它给出槽的主节点")
 }
 

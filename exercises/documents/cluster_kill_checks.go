@@ -35,7 +35,7 @@ func (k plainKill) majority() int { return len(k.layout.Masters())/2 + 1 }
 // A killRule returns an error if what has followed a kill contradicts a lesson.
 type killRule func(ctx context.Context, r *kit.Run, k plainKill) error
 
-// afterPlainKill returns a check for backedBy. It holds if the learner has taken another route than a plainKill.
+// afterPlainKill returns a check for expect.Provided. It holds if the learner has taken another route than a plainKill.
 func afterPlainKill(victim kit.Role, rules ...killRule) kit.Check {
 	return kit.Check{Begin: noteSuspects, Probe: func(ctx context.Context, r *kit.Run) (string, error) {
 		k, isPlain, err := findPlainKill(ctx, r, victim.In(r))
@@ -221,7 +221,7 @@ func countFailsSent(ctx context.Context, r *kit.Run, except string) (sum int64, 
 // expectDeclaredFailed expects an observer to mark the victim as failed, in the way that the lessons describe.
 func expectDeclaredFailed(observer string, victim kit.Role, more ...killRule) kit.Check {
 	rules := append([]killRule{suspectedAfterTimeout, failedByMajority}, more...)
-	c := backedBy(expectFailed(observer, victim), afterPlainKill(victim, rules...), expectFailBroadcast(victim))
+	c := expect.Provided(expectFailed(observer, victim), afterPlainKill(victim, rules...), expectFailBroadcast(victim))
 	return remarking(c, "that takes the node timeout and most masters", "需要节点超时和多数主节点")
 }
 
@@ -287,6 +287,6 @@ func expectFollowsSuccessor(returning kit.Role) kit.Check {
 		}
 		return nil
 	}
-	return backedBy(expect.LinkUp(id), follows).In(expect.GossipWithin).
+	return expect.Provided(expect.LinkUp(id), follows).In(expect.GossipWithin).
 		Named(id+" is back, as a replica of its successor", id+" 已回来，成为其继任者的从节点")
 }

@@ -20,7 +20,7 @@ const nodesFileDirective = "cluster-config-file"
 
 // clusterRoutineStep asks an observer about a master that is down, which seesFailure checks.
 func clusterRoutineStep(observer string, seesFailure kit.Check, roles []kit.Role, needs []kit.Need) kit.Step {
-	check := backedBy(seesFailure, expectSlotCounts(observer), expectFailuresLogged(observer))
+	check := expect.Provided(seesFailure, expectSlotCounts(observer), expectFailuresLogged(observer))
 	return kit.Step{
 		Name:  "routine",
 		Roles: roles,
@@ -100,7 +100,7 @@ func clusterFilesStep(observer string, dead kit.Role, roles []kit.Role, needs []
 			kit.AtLab("cat " + dead.String() + "/nodes.conf | grep myself"),
 		},
 		Checks: []kit.Check{
-			backedBy(expectFilesToRejoin(dead, observer), triedBefore("files", tryLiveChange(observer))),
+			expect.Provided(expectFilesToRejoin(dead, observer), triedBefore("files", tryLiveChange(observer))),
 		},
 	}
 }

@@ -34,7 +34,7 @@ func startSixNodesStep() kit.Step {
 
 func expectNewClusterNodes() kit.Check {
 	each := func(node string) kit.Check {
-		return backedBy(inClusterMode(node), expectOwnNodesFile(node), expectUsualBusPort(node))
+		return expect.Provided(inClusterMode(node), expectOwnNodesFile(node), expectUsualBusPort(node))
 	}
 	return expect.EachNode(each).
 		Named("each node is in cluster mode, with its own nodes.conf and bus port", "每个节点都处于集群模式，有自己的 nodes.conf 和总线端口")
@@ -51,7 +51,7 @@ func createStep() kit.Step {
 		Commands: []kit.Cmd{createCommand()},
 		Messages: []kit.Messages{kit.See(message.Meet).First(2)},
 		Checks: []kit.Check{
-			backedBy(expectThreeMasters(), triedBefore("create", tryDecliningCreate)), expectReplicaForEach(),
+			expect.Provided(expectThreeMasters(), triedBefore("create", tryDecliningCreate)), expectReplicaForEach(),
 			clusterkit.AllReport("cluster_state", "ok"),
 		},
 	}

@@ -9,7 +9,7 @@ import (
 	"redislab/lab"
 )
 
-// aboutLayout returns a check without a name, for backedBy.
+// aboutLayout returns a check without a name, for expect.Provided.
 func aboutLayout(judge func(context.Context, *kit.Run, clusterkit.Layout) (string, error)) kit.Check {
 	return clusterkit.AboutLayout("", "", judge)
 }
@@ -26,10 +26,10 @@ type clusterTrial func(ctx context.Context, r *kit.Run) (flaw kit.Text, err erro
 
 var noFlaw kit.Text
 
-// triedBefore returns a check for backedBy that runs a trial before the learner's turn.
+// triedBefore returns a check for expect.Provided that runs a trial before the learner's turn.
 func triedBefore(name string, try clusterTrial) kit.Check {
 	h := rehearsal{name: "cluster " + name}
-	c := checkOf(h.judge)
+	c := expect.Condition(h.judge)
 	c.Begin = func(ctx context.Context, r *kit.Run) error {
 		flaw, err := try(context.WithoutCancel(ctx), r) // leaving must not stop it halfway
 		h.result().Set(r, rehearsalResult{Failure: flaw})

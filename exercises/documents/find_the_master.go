@@ -16,6 +16,7 @@ func findTheMasterLesson() kit.Exercise {
 	askAddress := kit.At(sentinel1, "sentinel get-master-addr-by-name mymaster")
 	hasCity := expect.Reply(master.String(), "1", "EXISTS", "city").
 		Named(master.String()+" has the key city", master.String()+" 上有键 city")
+	refusesGet := expect.Fails(sentinel1, "ERR unknown command", "GET", "name")
 	noFaults := []kit.Need{expect.NoFaults}
 	failoverNeeds := slices.Concat(noFaults, watchedFailoverNeeds(master, victim))
 	laterRoles := []kit.Role{master, returningVictimRole(master)}
@@ -30,7 +31,7 @@ func findTheMasterLesson() kit.Exercise {
 				Roles:    []kit.Role{master},
 				Needs:    slices.Concat(noFaults, watchedGroupNeeds(master), []kit.Need{expect.Running(sentinel1)}),
 				Allowed:  kit.Allow("refuses"),
-				Answer:   expect.Answer("forwards", expect.If(expect.Fails(sentinel1, "ERR unknown command", "GET", "name"), "refuses")),
+				Answer:   expect.Answer("forwards", expect.If(refusesGet, "refuses")),
 				Commands: []kit.Cmd{kit.At(sentinel1, "get name"), askAddress, kit.At(master.String(), "set name king")},
 				Checks:   []kit.Check{expectAddressOf(master), expectAnyKey(master.String())},
 			},

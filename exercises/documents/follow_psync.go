@@ -53,9 +53,9 @@ func psyncRequestSteps() []kit.Step {
 			},
 			Messages: []kit.Messages{kit.See(message.Write).To(node2)},
 			Checks: []kit.Check{
-				backedBy(offsetGrows(), expectNoReadsPassedOn(node2)).
+				expect.Provided(offsetGrows(), expectNoReadsPassedOn(node2)).
 					Named("node-1 has passed on a new write, and no read", "node-1 转发了新的写入，没有转发读取"),
-				backedBy(expectCaughtUp(node2), refusalBy(node2).beforeTurn()).
+				expect.Provided(expectCaughtUp(node2), refusalBy(node2).beforeTurn()).
 					Named("node-2 has caught up with node-1, and takes no writes", "node-2 已追上 node-1，且不接受写入"),
 			},
 		},
@@ -64,7 +64,7 @@ func psyncRequestSteps() []kit.Step {
 			Needs:    psyncNeeds(node2),
 			Commands: []kit.Cmd{kit.At(node1, "PSYNC ? -1")},
 			Checks: []kit.Check{
-				backedBy(expect.PSyncGot(node1, expect.FullResync), askForEverything().beforeTurn()).
+				expect.Provided(expect.PSyncGot(node1, expect.FullResync), askForEverything().beforeTurn()).
 					Named("node-1 has answered your PSYNC with FULLRESYNC and a snapshot",
 						"node-1 用 FULLRESYNC 和快照回复了你的 PSYNC"),
 			},
@@ -75,7 +75,7 @@ func psyncRequestSteps() []kit.Step {
 			Needs:    psyncNeeds(node2),
 			Commands: []kit.Cmd{kit.At(node1, "PSYNC "+id.String()+" "+next.String())},
 			Look:     []kit.Cmd{infoLines(node1, "replication", "master_repl")},
-			Checks:   []kit.Check{backedBy(expect.PSyncGot(node1, expect.PartialResync), askForTheRest().beforeTurn())},
+			Checks:   []kit.Check{expect.Provided(expect.PSyncGot(node1, expect.PartialResync), askForTheRest().beforeTurn())},
 		},
 	}
 }
@@ -126,7 +126,7 @@ func psyncArgumentSteps() []kit.Step {
 			Look:     []kit.Cmd{infoLines(node2, "replication", "slave_repl_offset")},
 			Checks: []kit.Check{
 				expectOffsetGrowsByBytes(node2),
-				backedBy(expectAcknowledged(node2), expect.InSync(node2, node1)).
+				expect.Provided(expectAcknowledged(node2), expect.InSync(node2, node1)).
 					Named("node-2 has caught up, and has reported its offset to node-1",
 						"node-2 已追上，并向 node-1 报告了偏移量"),
 			},
@@ -136,9 +136,9 @@ func psyncArgumentSteps() []kit.Step {
 			Needs:    psyncNeeds(node2),
 			Commands: []kit.Cmd{cli(node1, shrinkBacklog), writePastBacklog(), infoLines(node1, "replication", "backlog")},
 			Checks: []kit.Check{
-				backedBy(expect.Config(node1, "repl-backlog-size", "16384"), checkOf(defaultBacklog().judge)).
+				expect.Provided(expect.Config(node1, "repl-backlog-size", "16384"), expect.Condition(defaultBacklog().judge)).
 					Named("the backlog of node-1 has shrunk from its default to 16 KB", "node-1 的积压缓冲区从默认值缩小到了 16 KB"),
-				backedBy(dropsBytes, expectBacklogUpToOffset(replkit.MinBacklogBytes, maxShrunkBacklog)).
+				expect.Provided(dropsBytes, expectBacklogUpToOffset(replkit.MinBacklogBytes, maxShrunkBacklog)).
 					Named("the backlog of node-1 has dropped its oldest bytes", "node-1 的积压缓冲区丢弃了最旧的字节"),
 			},
 		},
@@ -153,7 +153,7 @@ func psyncArgumentSteps() []kit.Step {
 			Messages: []kit.Messages{kit.See(message.PSync).Of(node2)},
 			Checks: []kit.Check{
 				hasNewRunID(node2), expect.Follows(node2, node1),
-				backedBy(sharesHistory(node2, node1), expectNoRunIDInPSync(node2)).
+				expect.Provided(sharesHistory(node2, node1), expectNoRunIDInPSync(node2)).
 					Named("node-2 has the replication ID of node-1, which isn't a run ID",
 						"node-2 的复制 ID 与 node-1 相同，它不是 run id"),
 			},
@@ -182,7 +182,7 @@ func fullResyncSteps() []kit.Step {
 			Messages: []kit.Messages{kit.See(message.PSync, message.Snapshot).Of(node3)},
 			Checks: []kit.Check{
 				expect.Follows(node3, node1),
-				backedBy(sharesHistory(node3, node1), askWithForeignID().beforeTurn()).
+				expect.Provided(sharesHistory(node3, node1), askWithForeignID().beforeTurn()).
 					Named("a full resync has given node-3 the replication ID of node-1",
 						"node-3 经全量复制得到了 node-1 的复制 ID"),
 				expectReplacedData(node3),
@@ -200,7 +200,7 @@ func partialResyncSteps() []kit.Step {
 	hasContinued := expect.ReplicaResynced(node3, node2, expect.PartialResync)
 	sameHistory := expect.Both(expect.Follows(node3, node2), sharesHistory(node3, node2))
 	sameHistory.Begin = expect.StoreSyncs(node2)
-	showsSecondID := allOf(expectMaster(node2), checkOf(func(ctx context.Context, r *kit.Run) error {
+	showsSecondID := allOf(expectMaster(node2), expect.Condition(func(ctx context.Context, r *kit.Run) error {
 		_, err := expect.Field(ctx, r, node2, "replication", "master_replid2")
 		return err
 	})).In(expect.SyncWithin)
@@ -213,8 +213,8 @@ func partialResyncSteps() []kit.Step {
 			Messages: []kit.Messages{kit.See(message.PSync)},
 			Look:     counters,
 			Checks: []kit.Check{
-				backedBy(expectReconnect(node2), expectCaughtUp(node2)),
-				backedBy(expectReconnect(node3), expectCaughtUp(node3)),
+				expect.Provided(expectReconnect(node2), expectCaughtUp(node2)),
+				expect.Provided(expectReconnect(node3), expectCaughtUp(node3)),
 			},
 		},
 		{
@@ -230,7 +230,7 @@ func partialResyncSteps() []kit.Step {
 				expect.Both(expectResync(node2, node1, expect.PartialResync), hasNewRunID(node2)).
 					Named("node-2 has restarted, and got a partial resync from node-1",
 						"node-2 已重启，并从 node-1 完成了部分复制"),
-				backedBy(expectNewWriteOn(node2), expectCopy(node2, node1)),
+				expect.Provided(expectNewWriteOn(node2), expectCopy(node2, node1)),
 			},
 		},
 		{
@@ -258,9 +258,9 @@ func partialResyncSteps() []kit.Step {
 			},
 			Checks: []kit.Check{
 				expect.Down(node1),
-				backedBy(showsSecondID, expectSecondID(node2)).
+				expect.Provided(showsSecondID, expectSecondID(node2)).
 					Named("node-2 is a master, with a new ID beside the old one", "node-2 是主节点，换用新 ID 并保留了旧 ID"),
-				backedBy(sameHistory, askAheadOfPromotion(node2).once(isAfterPromotion)).
+				expect.Provided(sameHistory, askAheadOfPromotion(node2).once(isAfterPromotion)).
 					Named("node-3 replicates node-2, with its replication ID", "node-3 复制 node-2，且复制 ID 与它相同"),
 			},
 		},

@@ -106,18 +106,18 @@ func offsetGrows() kit.Check {
 }
 
 func expectOffsetGrowsByBytes(replica string) kit.Check {
-	return backedBy(offsetGrows(), expectOffsetCountsBytes(replica)).
+	return expect.Provided(offsetGrows(), expectOffsetCountsBytes(replica)).
 		Named("the offset of node-1 has grown by the bytes sent to "+replica, "node-1 的偏移量增加了发给 "+replica+" 的字节数")
 }
 
 // expectCaughtUp expects a replica to have both the offset and the data of node-1.
 func expectCaughtUp(replica string) kit.Check {
-	return backedBy(expect.InSync(replica, node1), expectCopy(replica, node1))
+	return expect.Provided(expect.InSync(replica, node1), expectCopy(replica, node1))
 }
 
 // expectReplacedData expects a replica to have the data of node-1 in place of its own.
 func expectReplacedData(replica string) kit.Check {
-	return backedBy(expect.NoKey(replica, "stray"), expectCopy(replica, node1)).
+	return expect.Provided(expect.NoKey(replica, "stray"), expectCopy(replica, node1)).
 		Named(replica+" has no key stray, only the data of node-1", replica+" 上没有键 stray，只有 node-1 的数据")
 }
 

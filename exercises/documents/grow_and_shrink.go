@@ -36,7 +36,7 @@ func resizeLesson() kit.Exercise {
 
 func setUpSteps() []kit.Step {
 	asCreated := healthyCluster(needMembers(sixNodes()...), needThreeMasters)
-	isSound := backedBy(program.CheckPasses(node1), triedBefore("check", tryCheckOnBrokenSlot))
+	isSound := expect.Provided(program.CheckPasses(node1), triedBefore("check", tryCheckOnBrokenSlot))
 	return []kit.Step{
 		startSixNodesStep(),
 		createStep(),
@@ -46,7 +46,7 @@ func setUpSteps() []kit.Step {
 			Allowed: kit.Allow("one-more"),
 			Answer:  expect.AnswerWhen("equal", "one-more", areSlotsEven),
 			Look:    []kit.Cmd{cli(node1, "cluster nodes | grep master")},
-			Checks:  []kit.Check{expectThreeMasters(), backedBy(expectMiddleRangeOwned(), expectPlannedRanges())},
+			Checks:  []kit.Check{expectThreeMasters(), expect.Provided(expectMiddleRangeOwned(), expectPlannedRanges())},
 		},
 		{
 			Name:  "check",
@@ -94,7 +94,7 @@ func keySteps() []kit.Step {
 			Needs:    healthyCluster(clusterkit.HasKey("foo", "bar")),
 			Commands: []kit.Cmd{clusterCLI(notHello.String(), "set hello world")},
 			Look:     []kit.Cmd{clusterCLI(hello.String(), "get foo")},
-			Checks:   []kit.Check{backedBy(clusterkit.Stored("hello"), expectSlotByCRC("hello"))},
+			Checks:   []kit.Check{expect.Provided(clusterkit.Stored("hello"), expectSlotByCRC("hello"))},
 		},
 	}
 }
@@ -117,9 +117,9 @@ func growSteps() []kit.Step {
 	master, replica := newMasterRole(), newReplicaRole()
 	entry, giver := entryRole(master), clusterkit.OtherMasterRole("giver", node1, master)
 	added, via := master.String(), entry.String()
-	hasJoined := backedBy(expectKnownToAll(master), expectSizeOfMasters(via), triedBefore("join", tryAddingMember(via)))
-	hasSlots := backedBy(expectSomeSlots(master), triedBefore("reshard", tryPlanningReshard(giver, master)))
-	follows := backedBy(expect.Follows(replica.String(), added), triedBefore("replica", tryUnknownMasterID(via)))
+	hasJoined := expect.Provided(expectKnownToAll(master), expectSizeOfMasters(via), triedBefore("join", tryAddingMember(via)))
+	hasSlots := expect.Provided(expectSomeSlots(master), triedBefore("reshard", tryPlanningReshard(giver, master)))
+	follows := expect.Provided(expect.Follows(replica.String(), added), triedBefore("replica", tryUnknownMasterID(via)))
 	return []kit.Step{
 		startSparesStep(),
 		{
@@ -176,9 +176,9 @@ func drainSteps() []kit.Step {
 		return step
 	}
 	first := drainHalf("drain", node1, "5461", "2731")
-	first.Checks[0] = backedBy(first.Checks[0], triedBefore("drain", tryRemovingMaster(leaver, entry)))
+	first.Checks[0] = expect.Provided(first.Checks[0], triedBefore("drain", tryRemovingMaster(leaver, entry)))
 	first.Look = []kit.Cmd{clusterCLI(leaver.String(), "get foo")}
-	last := drain("drain-rest", node2, lastSlotsRole(), backedBy(expectNoSlots(leaver), expectFollowsTaker(leaver)))
+	last := drain("drain-rest", node2, lastSlotsRole(), expect.Provided(expectNoSlots(leaver), expectFollowsTaker(leaver)))
 	last.Allowed = kit.Allow("master").Since(version.Redis70, "replica")
 	last.Answer = expect.AnswerWhen("master", "replica", isMemberAndMaster(leaver))
 	last.Look = []kit.Cmd{program.Check(via)}
@@ -215,8 +215,8 @@ func failoverSteps() []kit.Step {
 	entry := entryRole(promoted)
 	dead, via := victim.String(), entry.String()
 	hello, foo := clusterkit.Read("hello-read", "", "hello"), clusterkit.Read("foo-read", "", "foo")
-	isReplaced := backedBy(expectReplaced(victim, "foo"), triedBefore("barrier", tryLeavingMasterAlone))
-	hasSwapped := backedBy(expectSwappedRoles(), triedBefore("manual", tryFailoverOfLaggard(promoted)))
+	isReplaced := expect.Provided(expectReplaced(victim, "foo"), triedBefore("barrier", tryLeavingMasterAlone))
+	hasSwapped := expect.Provided(expectSwappedRoles(), triedBefore("manual", tryFailoverOfLaggard(promoted)))
 	return []kit.Step{
 		{
 			Name:     "detect",

@@ -34,7 +34,7 @@ func expectForgotten(node string) kit.Check { return clusterkit.KnownToOthers(no
 // expectLeft expects the cluster to have forgotten a node, and the node to have forgotten the cluster.
 func expectLeft(node kit.Role) kit.Check {
 	isAlone := expect.ClusterInfo(node.String(), "cluster_known_nodes", "1")
-	return remarking(backedBy(expect.OfRole(node, expectForgotten), isAlone), "it is reset", "它已被重置")
+	return remarking(expect.Provided(expect.OfRole(node, expectForgotten), isAlone), "it is reset", "它已被重置")
 }
 
 // expectMiddleRangeOwned cites the master to which redis-cli gives the odd slot.

@@ -128,7 +128,7 @@ func expectNoKeyLost(key string) kit.Check {
 		startVal.Set(r, start)
 		return expect.MarkTurn(ctx, r)
 	}
-	return backedBy(c, clusterkit.Stored(key))
+	return expect.Provided(c, clusterkit.Stored(key))
 }
 
 // expectFollowsTaker expects an emptied master that has become a replica to follow a master with one of its slots,

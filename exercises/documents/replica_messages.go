@@ -44,7 +44,7 @@ func syncMessageSteps() []kit.Step {
 			Look:     []kit.Cmd{kit.At(node2, "get name")},
 			Messages: []kit.Messages{kit.See(message.PSync, message.Snapshot).Of(node2)},
 			Checks: []kit.Check{
-				backedBy(expect.Follows(node2, node1), expectFirstSync(node2)).
+				expect.Provided(expect.Follows(node2, node1), expectFirstSync(node2)).
 					Named("node-2 replicates node-1, after asking for a snapshot", "node-2 请求快照之后，开始复制 node-1"),
 				expectCopy(node2, node1),
 			},
@@ -57,7 +57,7 @@ func syncMessageSteps() []kit.Step {
 			Messages: []kit.Messages{kit.See(message.Write).To(node2)},
 			Checks: []kit.Check{
 				expectOffsetGrowsByBytes(node2),
-				backedBy(expectCaughtUp(node2), expectBacklogUpToOffset(1, math.MaxInt64)).
+				expect.Provided(expectCaughtUp(node2), expectBacklogUpToOffset(1, math.MaxInt64)).
 					Named("the write is on node-2, and in the backlog of node-1", "写入已到达 node-2，也进入了 node-1 的积压缓冲区"),
 			},
 		},
@@ -70,11 +70,11 @@ func syncMessageSteps() []kit.Step {
 			Messages:   []kit.Messages{kit.See(message.PSync, message.Write).Of(node2)},
 			Checks: []kit.Check{
 				hasNewRunID(node2),
-				backedBy(expectResync(node2, node1, expect.PartialResync),
+				expect.Provided(expectResync(node2, node1, expect.PartialResync),
 					askWithForeignID().beforeTurn(), expectNoRunIDInPSync(node2)).
 					Named("node-2 has got a partial resync, by the replication ID of node-1",
 						"node-2 凭 node-1 的复制 ID 完成了部分复制"),
-				backedBy(expectNewWriteOn(node2), expectCopy(node2, node1)),
+				expect.Provided(expectNewWriteOn(node2), expectCopy(node2, node1)),
 			},
 		},
 	}
@@ -91,7 +91,7 @@ func linkMessageSteps() []kit.Step {
 				kit.See(message.Handshake, message.PSync).From(node3),
 			},
 			Checks: []kit.Check{
-				backedBy(expect.Follows(node3, node1), expectHandshakeOrder(node3)).
+				expect.Provided(expect.Follows(node3, node1), expectHandshakeOrder(node3)).
 					Named("node-3 replicates node-1, after PING, REPLCONF and PSYNC",
 						"node-3 依次发送 PING、REPLCONF 和 PSYNC 后复制 node-1"),
 			},
@@ -118,7 +118,7 @@ func linkMessageSteps() []kit.Step {
 			},
 			Checks: []kit.Check{
 				cutBetween(node1, node2).expectMadeAndHealed(),
-				backedBy(expectNewWriteOn(node2), expectNoResync(node2), expectOffsetCountsBytes(node2),
+				expect.Provided(expectNewWriteOn(node2), expectNoResync(node2), expectOffsetCountsBytes(node2),
 					expectAcknowledged(node2), expectAckEachSecond(node2)).
 					Named("node-1 has sent a new write once, and node-2 reports it each second",
 						"node-1 只发送了一次新的写入，node-2 每秒都报告偏移量"),

@@ -18,7 +18,7 @@ import (
 	"redislab/lab"
 )
 
-// These checks judge what masters and replicas report of themselves. Most have no name, and are for backedBy.
+// These checks judge what masters and replicas report of themselves. Most have no name, and are for expect.Provided.
 
 // infoNumber returns 0 for a field that INFO lacks.
 func infoNumber(value string) int64 {
@@ -93,7 +93,7 @@ func expectAcknowledged(replica string) kit.Check {
 
 // expectNothingMoreAcknowledged expects node-1 not to list a higher offset than a replica has.
 func expectNothingMoreAcknowledged(replica string) kit.Check {
-	return checkOf(func(ctx context.Context, r *kit.Run) error {
+	return expect.Condition(func(ctx context.Context, r *kit.Run) error {
 		lines, err := linesAbout(ctx, r, replica)
 		if err != nil || len(lines) != 1 {
 			return err
@@ -109,7 +109,7 @@ func expectNothingMoreAcknowledged(replica string) kit.Check {
 
 // expectLagOver expects node-1 to list a lag of more than some seconds for a replica, unless it has dropped it.
 func expectLagOver(replica string, seconds int64) kit.Check {
-	return checkOf(func(ctx context.Context, r *kit.Run) error {
+	return expect.Condition(func(ctx context.Context, r *kit.Run) error {
 		lines, err := linesAbout(ctx, r, replica)
 		if err != nil || len(lines) != 1 {
 			return err
@@ -121,7 +121,7 @@ func expectLagOver(replica string, seconds int64) kit.Check {
 
 // expectUnlisted expects a master to feed a node no longer.
 func expectUnlisted(node, master string) kit.Check {
-	return checkOf(func(ctx context.Context, r *kit.Run) error {
+	return expect.Condition(func(ctx context.Context, r *kit.Run) error {
 		online, err := onlineReplicas(ctx, r, master)
 		if err != nil {
 			return err
@@ -134,7 +134,7 @@ func expectUnlisted(node, master string) kit.Check {
 
 // expectServesGet expects GET to return a node's first key.
 func expectServesGet(node string) kit.Check {
-	return checkOf(func(ctx context.Context, r *kit.Run) error {
+	return expect.Condition(func(ctx context.Context, r *kit.Run) error {
 		data, err := readData(ctx, r, node)
 		if err != nil {
 			return err
@@ -151,7 +151,7 @@ func expectServesGet(node string) kit.Check {
 // expectBacklogUpToOffset expects the backlog of node-1 to end with the latest write, and to hold a number of bytes
 // within limits.
 func expectBacklogUpToOffset(minBytes, maxBytes int64) kit.Check {
-	return checkOf(func(ctx context.Context, r *kit.Run) error {
+	return expect.Condition(func(ctx context.Context, r *kit.Run) error {
 		info, err := expect.Section(ctx, r, node1, "replication")
 		if err != nil {
 			return err
@@ -184,7 +184,7 @@ func expectSecondID(node string) kit.Check {
 		commands, err := roleCommandsOn(ctx, r, node)
 		return info, commands, err
 	}
-	c := checkOf(func(ctx context.Context, r *kit.Run) error {
+	c := expect.Condition(func(ctx context.Context, r *kit.Run) error {
 		before := beforeVal.Or(r, replicaBeforePromotion{})
 		info, commands, err := read(ctx, r)
 		isPromotedOnce := before.IsReplica && info["run_id"] == before.RunID && commands == before.RoleCommands+1
@@ -211,7 +211,7 @@ func expectSecondID(node string) kit.Check {
 // expectLongAfterEnd holds once replicas would have had time to replace a master that has ended during the step.
 func expectLongAfterEnd(master string) kit.Check {
 	const simulatedWait, realWait = 30 * time.Second, 3 * time.Second
-	c := checkOf(func(_ context.Context, r *kit.Run) error {
+	c := expect.Condition(func(_ context.Context, r *kit.Run) error {
 		wait := realWait
 		if r.Simulated() {
 			wait = simulatedWait
@@ -259,7 +259,7 @@ func expectLinkReport(replica, master string) kit.Check {
 
 // expectFilesOfStart expects a node to write its log. Only a node with a process of its own may write a pidfile.
 func expectFilesOfStart(node string) kit.Check {
-	return checkOf(func(ctx context.Context, r *kit.Run) error {
+	return expect.Condition(func(ctx context.Context, r *kit.Run) error {
 		n := r.Lab.MustNode(node)
 		if len(r.Logs(n)) == 0 && !expect.Holds(ctx, r, expect.Config(node, "logfile", "")) {
 			return r.Errorf("%s has written no log", "%s 没有写日志", node)

@@ -14,7 +14,7 @@ import (
 	"redislab/lab/message"
 )
 
-// These checks judge what node-1 and a replica send each other. They are for backedBy, and hold where the lab can't
+// These checks judge what node-1 and a replica send each other. These conditions hold where the lab can't
 // read the links, as in containers. So each one backs a check that asks the nodes.
 
 // linkTap keeps the latest messages of some kinds between node-1 and a replica.
@@ -78,7 +78,7 @@ type linkRule struct {
 func (rule linkRule) check() kit.Check {
 	tapVal := kit.Key[func() *linkTap]("tap:" + rule.name + ":" + rule.replica) // a function, so that it isn't saved
 	tapOf := func(r *kit.Run) *linkTap { return tapVal.Or(r, func() *linkTap { return nil })() }
-	c := checkOf(func(ctx context.Context, r *kit.Run) error {
+	c := expect.Condition(func(ctx context.Context, r *kit.Run) error {
 		if tap := tapOf(r); tap != nil {
 			return rule.judge(ctx, r, tap.heard())
 		}

@@ -13,38 +13,6 @@ import (
 // A rehearsal is the lab's own attempt at something that a step teaches, and that the learner's commands don't try. It
 // leaves the data and the settings as they were. A check only reads its result, so a step still passes by itself.
 
-// backedBy returns a check that also needs others to hold, which must only read. It keeps its name and its proof. The
-// others begin first, so that its baselines include what a rehearsal has sent.
-func backedBy(c kit.Check, others ...kit.Check) kit.Check {
-	var begins []expect.Action
-	for _, other := range others {
-		begins, c.Within = append(begins, other.Begin), max(c.Within, other.Within)
-	}
-	c.Begin = expect.Sequence(append(begins, c.Begin)...)
-	own := c.Probe
-	c.Probe = func(ctx context.Context, r *kit.Run) (string, error) {
-		seen, err := own(ctx, r)
-		if err != nil {
-			return seen, err
-		}
-		plain, cancel := untraced(ctx)
-		defer cancel()
-		if expect.Holds(plain, r, allOf(others...)) {
-			return seen, nil
-		}
-		if state, err := allOf(others...).Probe(ctx, r); err != nil { // now with its calls on the screen
-			return state, err
-		}
-		return seen, nil
-	}
-	return c
-}
-
-// checkOf returns a check without a name, for backedBy.
-func checkOf(judge expect.Action) kit.Check {
-	return kit.Check{Probe: func(ctx context.Context, r *kit.Run) (string, error) { return "", judge(ctx, r) }}
-}
-
 // rehearsal is an attempt with a name under which the run stores its result.
 type rehearsal struct {
 	name string
@@ -93,10 +61,10 @@ func (h rehearsal) judge(_ context.Context, r *kit.Run) error {
 	return expect.ErrorIf(r, result.Failure.En != "", "when the lab tried: %s", "实验环境尝试时：%s", result.Failure)
 }
 
-// beforeTurn returns a check for backedBy that rehearses before the learner's turn. After a failure it tries again
-// whenever the backed check holds, since the cause may be a setting that the learner has repaired.
+// beforeTurn returns a condition that rehearses before the learner's turn. After a failure it tries again
+// whenever its check holds, since the cause may be a setting that the learner has repaired.
 func (h rehearsal) beforeTurn() kit.Check {
-	c := checkOf(func(ctx context.Context, r *kit.Run) error {
+	c := expect.Condition(func(ctx context.Context, r *kit.Run) error {
 		err, result := h.judge(ctx, r), h.result().Or(r, rehearsalResult{})
 		if err != nil && !result.IsRetrying {
 			result.IsRetrying = true
@@ -113,10 +81,10 @@ func (h rehearsal) beforeTurn() kit.Check {
 	return c
 }
 
-// once returns a check for backedBy that rehearses as soon as the learner has made a situation. If the backed check
+// once returns a condition that rehearses as soon as the learner has made a situation. If its check
 // holds without that situation, the learner has taken another route, and there is nothing to try.
 func (h rehearsal) once(situation kit.Check) kit.Check {
-	c := checkOf(func(ctx context.Context, r *kit.Run) error {
+	c := expect.Condition(func(ctx context.Context, r *kit.Run) error {
 		if h.judge(ctx, r) != nil && !expect.Holds(ctx, r, situation) && ctx.Err() == nil {
 			h.result().Set(r, rehearsalResult{})
 		}
@@ -134,7 +102,7 @@ func (h rehearsal) once(situation kit.Check) kit.Check {
 
 // afterEndOf returns a situation that asks no node while a master still runs.
 func afterEndOf(master string, checks ...kit.Check) kit.Check {
-	hasEnded := checkOf(func(_ context.Context, r *kit.Run) error {
+	hasEnded := expect.Condition(func(_ context.Context, r *kit.Run) error {
 		return expect.ErrorIf(r, isRunning(r, master), "%s still runs", "%s 仍在运行", master)
 	})
 	return allOf(append([]kit.Check{hasEnded}, checks...)...)

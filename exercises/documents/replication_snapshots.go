@@ -75,11 +75,11 @@ func firstAbsentKey(wanted, present []string) (key string, isMissing bool) {
 	return "", false
 }
 
-// withSnapshotAtStart returns a check for backedBy about the snapshot from which a node has started during the step.
+// withSnapshotAtStart returns a condition about the snapshot from which a node has started during the step.
 // That is empty if the node was running already, or has loaded an AOF.
 func withSnapshotAtStart(node string, judge func(context.Context, *kit.Run, snapshotContent) error) kit.Check {
 	const atStart kit.Key[snapshotContent] = "snapshot-at-start"
-	c := checkOf(func(ctx context.Context, r *kit.Run) error {
+	c := expect.Condition(func(ctx context.Context, r *kit.Run) error {
 		if !expect.Holds(ctx, r, expect.Config(node, "appendonly", "no")) {
 			return ctx.Err()
 		}
@@ -127,7 +127,7 @@ func expectOnlyMissingWrites(replica string) kit.Check {
 // learner may also kill the master, or switch snapshots off.
 func expectSavedByStop(master, replica string) kit.Check {
 	const savesVal kit.Key[bool] = "saves-at-stop"
-	c := checkOf(func(ctx context.Context, r *kit.Run) error {
+	c := expect.Condition(func(ctx context.Context, r *kit.Run) error {
 		if !savesVal.Or(r, false) || r.Lab.MustNode(master).State() != lab.StateStopped {
 			return nil
 		}

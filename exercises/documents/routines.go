@@ -26,7 +26,7 @@ func replicaRoutineStep() kit.Step {
 		Look: []kit.Cmd{kit.AtLab("cat node-3/redis.conf | grep repl")},
 		Checks: []kit.Check{
 			expectLinkReport(node3, node1),
-			backedBy(expect.Config(node3, setting, value), unsavedSetting(node3, setting).beforeTurn()),
+			expect.Provided(expect.Config(node3, setting, value), unsavedSetting(node3, setting).beforeTurn()),
 			expectSaved(node3, setting, "60", value),
 		},
 	}

@@ -35,7 +35,7 @@ func demotedInTime() kit.Check {
 	return expect.Takes(sentinelSays(event.ConvertToReplica), 5*time.Second, 25*time.Second)
 }
 
-// electedByTheRules expects a quorum for each o_down, one vote of a sentinel in an epoch, and a majority for each leader.
+// electedByTheRules expects a quorum for each o_down, one vote per sentinel and epoch, and a majority for each leader.
 func electedByTheRules() kit.Check {
 	c := expect.Condition(func(_ context.Context, r *kit.Run) error {
 		voted := map[string]bool{} // by voter and epoch

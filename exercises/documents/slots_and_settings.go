@@ -31,8 +31,8 @@ func slotLimitSteps(master kit.Role) []kit.Step {
 	id := master.String()
 	refusesTwoSlots := expect.Fails(id, "CROSSSLOT", "MGET", "hello", "bar")
 	inTransaction := triedBefore("transaction", tryTwoSlotsInTransaction(id, "hello", "bar"))
-	isRefused := backedBy(expect.RefusedByAny("CROSSSLOT"), inTransaction)
-	shareSlot := backedBy(expectStoredTogether("hello", "{hello}bar"), expectHashed("hello", "hello", "{hello}bar"),
+	isRefused := expect.Provided(expect.RefusedByAny("CROSSSLOT"), inTransaction)
+	shareSlot := expect.Provided(expectStoredTogether("hello", "{hello}bar"), expectHashed("hello", "hello", "{hello}bar"),
 		expectSlotByCRC("bar"))
 	return []kit.Step{
 		{
@@ -163,7 +163,7 @@ func expectServesAlone(master string) kit.Check {
 	others := aboutLayout(func(ctx context.Context, r *kit.Run, l clusterkit.Layout) (string, error) {
 		return probeEach(ctx, r, runningOf(r, l.Masters()...), expectDownIfStrict)
 	})
-	return remarking(backedBy(c, others), "other masters need the setting too", "其他主节点也要设置")
+	return remarking(expect.Provided(c, others), "other masters need the setting too", "其他主节点也要设置")
 }
 
 // lostShard is the master of the last slot with its replica, which the learner kills together.

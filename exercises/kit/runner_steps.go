@@ -340,7 +340,8 @@ func (r *Runner) takeStep(ctx context.Context, prove bool) (StepReport, error) {
 }
 
 func (r *Runner) failedCheck(res Result) error {
-	return fmt.Errorf("%s: step %s: %w: awaited %q, saw %q", r.exercise.ID, r.Step().Name, ErrChecks, res.Awaited, res.Seen)
+	return fmt.Errorf("%s: step %s: %w: awaited %q, saw %q",
+		r.exercise.ID, r.Step().Name, ErrChecks, res.Awaited, res.Seen)
 }
 
 // requireUnsolvedChecksFail watches the unsolved step for unsolvedWatchTime on the lab's clock. It returns ErrUnsolved if all checks hold in that time.

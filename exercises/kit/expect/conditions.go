@@ -10,13 +10,14 @@ import (
 )
 
 // Provided returns a check that also needs some conditions, such as the side remarks of a step's text. It has the name
-// and the proof of c. A condition shows on the screen only if it fails.
+// and the proof of c. A condition shows on the screen only if it fails. The conditions begin first, so that the
+// baselines of c include what they send.
 func Provided(c kit.Check, conditions ...kit.Check) kit.Check {
 	main := c.Probe
-	for _, condition := range conditions {
+	for _, condition := range slices.Backward(conditions) {
 		c.Within = max(c.Within, condition.Within)
 		if condition.Begin != nil {
-			c.Begin = Sequence(c.Begin, condition.Begin)
+			c.Begin = Sequence(condition.Begin, c.Begin)
 		}
 	}
 	c.Probe = func(ctx context.Context, r *kit.Run) (string, error) {
@@ -40,7 +41,8 @@ func Condition(judge Action) kit.Check {
 }
 
 // Takes is a condition for Provided: the nodes' first reaction to the learner's kill, cut or start must come between
-// two limits. It judges only simulated time, since a busy machine promises no times, and only a reaction with one cause.
+// two limits. It judges only simulated time, since a busy machine promises no times, and only a reaction with one
+// cause.
 func Takes(reaction Match, least, most time.Duration) kit.Check {
 	isCause := func(e lab.Event) bool {
 		return slices.Contains([]string{
@@ -55,7 +57,8 @@ func Takes(reaction Match, least, most time.Duration) kit.Check {
 			return nil
 		}
 		took := events[i].At.Sub(events[0].At)
-		return ErrorIf(r, took < least || took > most, "%s came after %s, not after %s to %s", "%s 出现在 %s 后，而不是 %s 到 %s 后",
+		return ErrorIf(r, took < least || took > most,
+			"%s came after %s, not after %s to %s", "%s 出现在 %s 后，而不是 %s 到 %s 后",
 			describeEvent(r, events[i]), kit.Seconds(took), kit.Seconds(least), kit.Seconds(most))
 	})
 	c.Begin = MarkTurn
