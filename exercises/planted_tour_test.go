@@ -13,8 +13,9 @@ func tourClaims() []lessonClaims {
 		{
 			step: "slot", teaches: "MOVED names the slot and its owner",
 			bug:  "MOVED names the node itself",
-			file: "cluster/route.go", right: `m.report.redirect("MOVED", q, owner)`, wrong: `m.report.redirect("MOVED", q, m.me)`,
-			late: true, check: "MOVED",
+			file: "cluster/route.go", right: `m.report.redirect("MOVED", q, owner)`,
+			wrong: `m.report.redirect("MOVED", q, m.me)`,
+			late:  true, check: "MOVED",
 		},
 		{
 			step: "tags", teaches: "a command's keys must share one slot",

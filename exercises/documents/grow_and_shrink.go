@@ -117,7 +117,8 @@ func growSteps() []kit.Step {
 	master, replica := newMasterRole(), newReplicaRole()
 	entry, giver := entryRole(master), clusterkit.OtherMasterRole("giver", node1, master)
 	added, via := master.String(), entry.String()
-	hasJoined := expect.Provided(expectKnownToAll(master), expectSizeOfMasters(via), triedBefore("join", tryAddingMember(via)))
+	hasJoined := expect.Provided(expectKnownToAll(master), expectSizeOfMasters(via),
+		triedBefore("join", tryAddingMember(via)))
 	hasSlots := expect.Provided(expectSomeSlots(master), triedBefore("reshard", tryPlanningReshard(giver, master)))
 	follows := expect.Provided(expect.Follows(replica.String(), added), triedBefore("replica", tryUnknownMasterID(via)))
 	return []kit.Step{
