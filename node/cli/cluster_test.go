@@ -16,7 +16,8 @@ func (w *testEnv) clusterNodes(count int, host, directives string) (addrs []stri
 	for i := range count {
 		n := strconv.Itoa(i)
 		w.startNode("n"+n, fmt.Sprintf("--cluster-enabled yes --cluster-port %d %s", freeport.For(w.t), directives))
-		w.definePlaceholder("id"+n, strings.TrimSpace(w.run(cliCall{line: "REDISCLI_AUTH=pw -p {n" + n + "} cluster myid"}).stdout))
+		id := w.run(cliCall{line: "REDISCLI_AUTH=pw -p {n" + n + "} cluster myid"}).stdout
+		w.definePlaceholder("id"+n, w.expand(strings.TrimSpace(id))) // some of its digits may have been taken for a port
 		addrs = append(addrs, host+":{n"+n+"}")
 	}
 	return addrs
