@@ -68,11 +68,11 @@ func rerunIsolated(t *testing.T) {
 // topologyLessons returns the lessons that make containers runs.
 func topologyLessons(t *testing.T) []kit.Exercise {
 	t.Helper()
-	ids := findSubmatches(`^LESSON_\w+ = (\S+)`, mustReadFile(t, "../Makefile"))
+	ids := findSubmatches(`^LESSON_[\w-]+ = (\w+/\S+)`, mustReadFile(t, "../Makefile"))
 	isOther := func(ex kit.Exercise) bool { return !slices.Contains(ids, ex.ID) }
 	lessons := slices.DeleteFunc(exercises.All(), isOther)
-	if len(lessons) != 4 {
-		t.Fatalf("the Makefile names %q, of which %d are lessons; want one for each of 4 topologies", ids, len(lessons))
+	if len(lessons) != 5 {
+		t.Fatalf("the Makefile names %q, of which %d are lessons; want one for each of 5 topologies", ids, len(lessons))
 	}
 	return lessons
 }

@@ -24,12 +24,12 @@ const (
 	outageKey, outageValue = "lab:before-the-kill", "kept"
 )
 
-// exceptDuringOutage returns a check that rests while the master is down. expectKilledMasterBack looks again.
+// exceptDuringOutage returns a check that rests once the lab has killed the master. expectKilledMasterBack looks again.
 func exceptDuringOutage(c kit.Check) kit.Check {
 	probe := c.Probe
 	c.Probe = func(ctx context.Context, r *kit.Run) (string, error) {
 		outage := testOutage.Or(r, masterOutage{})
-		if outage.Victim != "" && !isRunning(r, outage.Victim) && !outage.IsOver {
+		if outage.Victim != "" {
 			return r.Say("it held when the lab killed %s", "实验环境杀死 %s 时，这一条成立", outage.Victim), nil
 		}
 		return probe(ctx, r)
@@ -86,7 +86,8 @@ func expectOutageSuccessor(named string) kit.Check {
 			if isRunning(r, named) { // the learner has started it too soon, so the test begins again
 				testOutage.Set(r, masterOutage{})
 			}
-			return "", r.Errorf("%s is dead, but the sentinels still name it", "%s 已被杀死，但哨兵给出的仍是它", named)
+			return "", r.Errorf("%s is dead: give the sentinels their down-after time, 30 s by default",
+				"%s 已被杀死：请等待哨兵判定它下线，默认需要 30 秒", named)
 		}
 		seen, err := expect.Role(named, "master").Probe(ctx, r)
 		if err == nil {
@@ -112,6 +113,10 @@ func expectKilledMasterBack(isBuilt kit.Check) kit.Check {
 			master, err := namedWithoutProof(ctx, r, sentinel1)
 			if err != nil {
 				return "", err
+			}
+			if id != master && expect.Holds(ctx, r, expect.Role(id, "master")) {
+				return "", r.Errorf("%s has restarted as a master: give the sentinels about ten seconds",
+					"%s 以主节点身份重启了：请给哨兵十秒左右的时间", id)
 			}
 			isBack := allOf(expectSavedLogin(id), expect.Follows(id, master))
 			if id == master { // after another failover

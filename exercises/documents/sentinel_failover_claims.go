@@ -135,7 +135,8 @@ func lostMajorityStep(master kit.Role) kit.Step {
 		Look: []kit.Cmd{cli(sentinel1, "sentinel ckquorum mymaster")},
 		Checks: []kit.Check{
 			expect.Provided(expectNoLeader(), expect.Down(victim.String())).
-				Named(victim.String()+" is down, but no leader is elected", victim.String()+" 已不在运行，但没有选出领头哨兵"),
+				Named(victim.String()+" is down for sentinel-1, but no leader is elected",
+					"sentinel-1 判定 "+victim.String()+" 已下线，但没有选出领头哨兵"),
 			expect.Provided(noMajority, expectBothDown(sentinel3, sentinel4)).
 				Named("sentinel-3 and sentinel-4 are down, so sentinel-1 lacks a majority",
 					"sentinel-3 和 sentinel-4 都已不在运行，sentinel-1 得不到多数"),

@@ -155,8 +155,8 @@ func TestTourStepOpensFromStartScreen(t *testing.T) {
 		if got, want := s.diskStore.Settings(), (state.Settings{Lang: "en", Mode: mode}); got != want {
 			t.Errorf("settings = %+v, want %+v", got, want)
 		}
-		if n := s.diskStore.CountPassed(exercises.TourID, "watch"); n != 1 || s.lessonList.Finished(exercises.TourID) {
-			t.Errorf("%d steps are passed, want 1; finished: %v", n, s.lessonList.Finished(exercises.TourID))
+		if n := s.diskStore.CountPassed(exercises.TourID, "watch"); n != 2 || s.lessonList.Finished(exercises.TourID) {
+			t.Errorf("%d steps are passed, want 2; finished: %v", n, s.lessonList.Finished(exercises.TourID))
 		}
 	}
 }

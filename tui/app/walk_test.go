@@ -70,9 +70,9 @@ func TestTheTourGoesOnWhereItWasLeft(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.press("s q enter")
-	s.wantText("step 2/6", "continue at this step")
+	s.wantText("step 2/7", "continue at this step")
 	s.press("y e q enter") // a scene always begins at its own step
-	s.wantText("step 3/6", "Leave? The lab stops.")
+	s.wantText("step 3/7", "Leave? The lab stops.")
 }
 
 func TestLeavingAPassedSectionSelectsTheNext(t *testing.T) {
