@@ -24,15 +24,18 @@ const (
 	outageKey, outageValue = "lab:before-the-kill", "kept"
 )
 
-// exceptDuringOutage returns a check that rests once the lab has killed the master. expectKilledMasterBack looks again.
+// exceptDuringOutage returns a check that rests from the lab's kill until it holds again, so that the learner repairs
+// nothing that only takes time. expectKilledMasterBack waits for it.
 func exceptDuringOutage(c kit.Check) kit.Check {
-	probe := c.Probe
+	own := c
 	c.Probe = func(ctx context.Context, r *kit.Run) (string, error) {
+		plain, cancel := untraced(ctx)
+		defer cancel()
 		outage := testOutage.Or(r, masterOutage{})
-		if outage.Victim != "" {
+		if outage.Victim != "" && (!outage.IsOver || !expect.Holds(plain, r, own)) {
 			return r.Say("it held when the lab killed %s", "实验环境杀死 %s 时，这一条成立", outage.Victim), nil
 		}
-		return probe(ctx, r)
+		return own.Probe(ctx, r)
 	}
 	return c
 }

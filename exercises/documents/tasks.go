@@ -16,6 +16,9 @@ import (
 // solution uses only what the route has taught, and a fault in a setting is also in the node's file. cheats_test.go and
 // taught_test.go check all that. A goal about the future reads the settings that decide it: see deciding_settings.go.
 // Each form also needs its goal in testdata/goals.txt, by which the wrong learners are judged.
+//
+// Wrap a new task in safeEnd, and say so in its text. If it Builds, give a Resume to each check whose Begin starts
+// background work, or reads events or counters.
 
 // taskTable has the forms of some labs' tasks, by the lab's ID.
 type taskTable map[string][]kit.Step
