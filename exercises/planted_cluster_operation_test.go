@@ -213,7 +213,7 @@ func operateClusterClaims() lessonClaims {
 			bug:   "a master in the minority keeps serving",
 			file:  "cluster/health.go",
 			right: "reachable < h.majority()", wrong: "false",
-			check: "cluster_state:fail",
+			check: "the cluster down",
 		},
 	}}
 }

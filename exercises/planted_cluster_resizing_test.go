@@ -20,7 +20,7 @@ func resizeSetUpClaims() []claim {
 			bug:  "the last master gets the odd slot",
 			file: "cli/cluster_create.go", right: `m.printColored(colorPlain, "Master[%d]`,
 			extra: "r.First, r.Last = i*16384/3, (i+1)*16384/3-1",
-			check: "plans 5462 slots",
+			check: "as redis-cli plans them",
 		},
 		{
 			step: "check", teaches: "check reports a slot that is half moved",

@@ -46,7 +46,10 @@ func setUpSteps() []kit.Step {
 			Allowed: kit.Allow("one-more"),
 			Answer:  expect.AnswerWhen("equal", "one-more", areSlotsEven),
 			Look:    []kit.Cmd{cli(node1, "cluster nodes | grep master")},
-			Checks:  []kit.Check{expectThreeMasters(), expect.Provided(expectMiddleRangeOwned(), expectPlannedRanges())},
+			Checks: []kit.Check{
+				expect.Provided(expectThreeMasters(), expectPlannedRanges()).
+					Named("three masters share all the slots, as redis-cli plans them", "三个主节点按 redis-cli 的规划分担全部槽"),
+			},
 		},
 		{
 			Name:  "check",

@@ -11,7 +11,6 @@ import (
 	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
 )
 
 func expectKnownToAll(node kit.Role) kit.Check {
@@ -35,16 +34,6 @@ func expectForgotten(node string) kit.Check { return clusterkit.KnownToOthers(no
 func expectLeft(node kit.Role) kit.Check {
 	isAlone := expect.ClusterInfo(node.String(), "cluster_known_nodes", "1")
 	return remarking(expect.Provided(expect.OfRole(node, expectForgotten), isAlone), "it is reset", "它已被重置")
-}
-
-// expectMiddleRangeOwned cites the master to which redis-cli gives the odd slot.
-func expectMiddleRangeOwned() kit.Check {
-	return clusterkit.Expect("one of them has the middle range, for which redis-cli plans 5462 slots",
-		"其中一个持有中间的一段，redis-cli 为它规划 5462 个槽",
-		func(r *kit.Run, l clusterkit.Layout) ([]string, error) {
-			owner := l.Owner(lab.SlotCount / 2)
-			return []string{owner}, expect.ErrorIf(r, owner == "", "it has no master", "这一段没有主节点")
-		})
 }
 
 func expectSomeSlots(node kit.Role) kit.Check {

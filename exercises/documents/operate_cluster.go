@@ -222,11 +222,11 @@ func twoMastersStep() kit.Step {
 		return expect.Running(without(append(sixNodes(), node7), first.In(r), second.In(r))...)(ctx, r)
 	}
 	suspected := func(node string) kit.Check { return expectHealth(survivor.String(), node, lab.HealthPFail) }
-	name := kit.Textf("%s considers %s and %s pfail", "%s 认为 %s 和 %s 的状态是 pfail",
+	name := kit.Textf("%s considers %s and %s pfail, and the cluster down", "%s 认为 %s 和 %s 是 pfail，集群不可用",
 		survivor.String(), first.String(), second.String())
 	suspectsBoth := expect.Both(expect.OfRole(first, suspected), expect.OfRole(second, suspected)).Named(name.En, name.Zh)
-	suspectsBoth = expect.Provided(suspectsBoth, expectWatched(operateWatch))
 	isDown := expect.ClusterInfo(survivor.String(), "cluster_state", "fail")
+	suspectsBoth = expect.Provided(suspectsBoth, expectWatched(operateWatch), isDown)
 	return kit.Step{
 		Name:     "two-masters",
 		Roles:    []kit.Role{survivor, first, second},
@@ -236,7 +236,7 @@ func twoMastersStep() kit.Step {
 		Answer:   expect.Answer("both", expect.If(isDown, "none")),
 		Commands: []kit.Cmd{kit.AtLab("kill " + first.String() + " " + second.String())},
 		Look:     []kit.Cmd{cli(survivor.String(), "get hello")},
-		Checks:   []kit.Check{expectBothDown(first.String(), second.String()), suspectsBoth, isDown},
+		Checks:   []kit.Check{expectBothDown(first.String(), second.String()), suspectsBoth},
 	}
 }
 

@@ -118,7 +118,6 @@ func startsNoFailover() kit.Check {
 // lostMajorityStep: two of four sentinels see the master die, and have a replica, but can't promote it.
 func lostMajorityStep(master kit.Role) kit.Step {
 	victim := roleToKill("last-master", node2, func(r *kit.Run) []string { return []string{master.In(r)} })
-	noMajority := expect.Fails(sentinel1, "NOQUORUM", "SENTINEL", "CKQUORUM", lab.MyMaster).In(expect.GossipWithin)
 	return kit.Step{
 		Name:  "majority",
 		Roles: []kit.Role{master, victim},
@@ -137,11 +136,22 @@ func lostMajorityStep(master kit.Role) kit.Step {
 			expect.Provided(expectNoLeader(), expect.Down(victim.String())).
 				Named(victim.String()+" is down for sentinel-1, but no leader is elected",
 					"sentinel-1 判定 "+victim.String()+" 已下线，但没有选出领头哨兵"),
-			expect.Provided(noMajority, expectBothDown(sentinel3, sentinel4)).
+			expect.Provided(expectNoQuorum(), expectBothDown(sentinel3, sentinel4)).
 				Named("sentinel-3 and sentinel-4 are down, so sentinel-1 lacks a majority",
 					"sentinel-3 和 sentinel-4 都已不在运行，sentinel-1 得不到多数"),
 		},
 	}
+}
+
+// expectNoQuorum cites the first sentence of a long refusal, which has the count.
+func expectNoQuorum() kit.Check {
+	refusal := expect.Fails(sentinel1, "NOQUORUM", "SENTINEL", "CKQUORUM", lab.MyMaster)
+	return kit.Check{Within: expect.GossipWithin, Probe: func(ctx context.Context, r *kit.Run) (string, error) {
+		seen, err := refusal.Probe(ctx, r)
+		count, _, _ := strings.Cut(seen, ". ")
+		r.Cite(ctx, count, "")
+		return count, err
+	}}
 }
 
 // needUnreplaced is unmet if the master died while the sentinels still had their majority.

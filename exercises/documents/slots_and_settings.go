@@ -45,7 +45,8 @@ func slotLimitSteps(master kit.Role) []kit.Step {
 				kit.At(id, "mset hello world bar 1"), kit.At(id, "mset hello world {hello}bar 1"), cli(id, "select 1"),
 			},
 			Checks: []kit.Check{
-				remarking(isRefused, "a transaction too", "事务也一样"), shareSlot, expect.Fails(id, "ERR", "SELECT", "1"),
+				remarking(isRefused, "a transaction too", "事务也一样"),
+				remarking(expect.Provided(shareSlot, expect.Fails(id, "ERR", "SELECT", "1")), "SELECT 1 fails", "SELECT 1 失败"),
 			},
 		},
 	}

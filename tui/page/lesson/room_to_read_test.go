@@ -134,9 +134,9 @@ func (f *roomFigures) wantAtMost(t *testing.T, pagedSteps, goneCommands, bareChe
 
 func (f figure) wantAtMost(t *testing.T, limit int, what string) {
 	t.Helper()
-	t.Logf("%d of %d %s", len(f.misses), f.total, what)
+	t.Logf("%d of %d %s:\n%s", len(f.misses), f.total, what, strings.Join(f.misses, "\n"))
 	if f.total == 0 || len(f.misses) > limit {
-		t.Errorf("%d of %d %s, want at most %d:\n%s", len(f.misses), f.total, what, limit, strings.Join(f.misses, "\n"))
+		t.Errorf("%d of %d %s, want at most %d", len(f.misses), f.total, what, limit)
 	}
 }
 
