@@ -201,6 +201,7 @@ func TestThePlaygroundWritesToEachFinishedLab(t *testing.T) {
 	cures := map[string][]string{ // these lessons end in an outage
 		documents.SlotsAndSettingsID: {"restart node-3", "wait 30s"},
 		documents.ArrangeID:          {"heal", "wait 30s"},
+		documents.DeployID:           {"restart sentinel-3 sentinel-4", "wait 30s"},
 		documents.OperateID:          {"restart {val:first-victim} {val:second-victim}", "wait 30s"},
 	}
 	for _, h := range testset.Variants(4, kept.In(t.TempDir(), "inproc").All()) {
