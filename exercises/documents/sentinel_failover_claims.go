@@ -115,27 +115,27 @@ func startsNoFailover() kit.Check {
 	return c
 }
 
-// lostMajorityStep: two of four sentinels see the master die, and have a replica, but can't promote it.
+// lostMajorityStep: two of four sentinels see the master die, and have a replica, but can't promote it. If the
+// learner kills the master too early, its successor takes over the role.
 func lostMajorityStep(master kit.Role) kit.Step {
-	victim := roleToKill("last-master", node2, func(r *kit.Run) []string { return []string{master.In(r)} })
 	return kit.Step{
 		Name:  "majority",
-		Roles: []kit.Role{master, victim},
+		Roles: []kit.Role{master},
 		Needs: []kit.Need{
 			expect.NoFaults, expect.Running(sentinel1, sentinel2), needKillableTogether(sentinel3, sentinel4),
-			needUnreplaced(victim), needMonitoring(master),
+			needMonitoring(master), needFourVoters,
 		},
-		Do:      bringBackReplica(victim),
+		Do:      bringBackReplica(master),
 		Allowed: kit.Allow("no"),
-		Answer:  expect.Answer("yes", expect.If(expectAddressOf(victim), "no")),
+		Answer:  expect.Answer("yes", expect.If(expectNoLeader(), "no")),
 		Commands: []kit.Cmd{
-			kit.AtLab("kill sentinel-3 sentinel-4"), kit.AtLab("kill " + victim.String()),
+			kit.AtLab("kill sentinel-3 sentinel-4"), kit.AtLab("kill " + master.String()),
 		},
 		Look: []kit.Cmd{cli(sentinel1, "sentinel ckquorum mymaster")},
 		Checks: []kit.Check{
-			expect.Provided(expectNoLeader(), expect.Down(victim.String())).
-				Named(victim.String()+" is down for sentinel-1, but no leader is elected",
-					"sentinel-1 判定 "+victim.String()+" 已下线，但没有选出领头哨兵"),
+			expect.Provided(expectNoLeader(), expect.Down(master.String())).
+				Named(master.String()+" is down for sentinel-1, but no leader is elected",
+					"sentinel-1 判定 "+master.String()+" 已下线，但没有选出领头哨兵"),
 			expect.Provided(expectNoQuorum(), expectBothDown(sentinel3, sentinel4)).
 				Named("sentinel-3 and sentinel-4 are down, so sentinel-1 lacks a majority",
 					"sentinel-3 和 sentinel-4 都已不在运行，sentinel-1 得不到多数"),
@@ -154,16 +154,16 @@ func expectNoQuorum() kit.Check {
 	}}
 }
 
-// needUnreplaced is unmet if the master died while the sentinels still had their majority.
-func needUnreplaced(victim kit.Role) kit.Need {
-	return func(ctx context.Context, r *kit.Run) error {
-		if isRunning(r, victim.In(r)) {
-			return nil
+// needFourVoters is unmet once a sentinel has forgotten the dead ones, as it does with the master's name.
+func needFourVoters(ctx context.Context, r *kit.Run) error {
+	for _, id := range []string{sentinel1, sentinel2} {
+		forgot := kit.Unmetf("%s no longer knows all three other sentinels", "%s 已不认识全部三个其他哨兵", id)
+		knowsAll := expectSentinelReports(id, "num-other-sentinels", "3")
+		if err := expect.Needed(knowsAll, forgot.Lasting(expect.GossipWithin))(ctx, r); err != nil {
+			return err
 		}
-		replaced := kit.Unmetf("%s has been replaced. Start it, and kill the sentinels first",
-			"%s 已被接替。请启动它，并先杀死两个哨兵", victim)
-		return expect.Needed(expectAddressOf(victim), replaced.RepairedBy(kit.AtLab("restart "+victim.In(r))))(ctx, r)
 	}
+	return nil
 }
 
 // bringBackReplica gives a running master a replica, if it has none.
@@ -189,9 +189,6 @@ func expectNoLeader() kit.Check {
 		func(ctx context.Context, r *kit.Run, fields map[string]string) (string, error) {
 			seen := "flags: " + fields["flags"]
 			r.Cite(ctx, seen, "")
-			if e, found := expect.FirstEvent(r, sentinelSays(event.ElectedLeader)); found {
-				return seen, r.Errorf("%s was elected", "%s 当选了", e.Node)
-			}
 			watch := 3 * time.Second
 			if r.Simulated() {
 				watch = 15 * time.Second
@@ -199,7 +196,6 @@ func expectNoLeader() kit.Check {
 			return seen, expect.ErrorIf(r, flagAge(fields, "o_down") < watch,
 				"the lab waits until it has been o_down for %s", "实验环境要等它客观下线满 %s", kit.Seconds(watch))
 		})
-	c.Begin = expect.MarkTurn
 	return c.In(reconfigureTime)
 }
 

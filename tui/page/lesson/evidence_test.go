@@ -174,8 +174,9 @@ func (r *lessonReader) wantSamePlaces(screen []string) error {
 			rows = append(rows, y-r.m.StageHeight())
 		}
 	}
-	footer := []rune(screen[len(screen)-1])
-	got, size := fmt.Sprint(rows, string(footer[len(footer)-15:])), fmt.Sprint(r.common.Width, r.common.Lang)
+	footer := screen[len(screen)-1]
+	lastKeys := footer[strings.LastIndex(footer, " / ")+1:] // a long hint may reach up to them
+	got, size := fmt.Sprint(rows, lastKeys), fmt.Sprint(r.common.Width, r.common.Lang)
 	if want, ok := r.places[size]; ok && got != want {
 		return fmt.Errorf("the title and the keys are at %s, want %s", got, want)
 	}
