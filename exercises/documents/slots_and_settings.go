@@ -46,7 +46,8 @@ func slotLimitSteps(master kit.Role) []kit.Step {
 			},
 			Checks: []kit.Check{
 				remarking(isRefused, "a transaction too", "事务也一样"),
-				remarking(expect.Provided(shareSlot, expect.Fails(id, "ERR", "SELECT", "1")), "SELECT 1 fails", "SELECT 1 失败"),
+				remarking(expect.Provided(shareSlot, expect.Fails(id, "ERR", "SELECT", "1")),
+					"SELECT 1 is refused", "SELECT 1 被拒绝"),
 			},
 		},
 	}
