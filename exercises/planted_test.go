@@ -8,7 +8,6 @@ package exercises_test
 
 import (
 	"cmp"
-	"fmt"
 	"os"
 	"regexp"
 	"slices"
@@ -181,7 +180,7 @@ func TestOnPlantedNodes(t *testing.T) {
 	if step != cmp.Or(tr.step, step) || failed == nil || !regexp.MustCompile(tr.check).MatchString(failed.Check) {
 		t.Fatalf("%v\nwant the step %q to fail at a check that says %q", err, tr.step, tr.check)
 	}
-	fmt.Fprintf(t.Output(), "✗ %s — saw: %s\n", failed.Check, failed.Seen)
+	t.Logf("✗ %s — saw: %s", failed.Check, failed.Seen)
 }
 
 // take plays the lesson in simulated time, up to the trial's step.

@@ -63,8 +63,17 @@ func expectOnlySuspected(survivor, first, second kit.Role) kit.Check {
 		first.String(), second.String(), survivor.String())
 	return expect.Provided(expect.OfRole(first, suspects),
 		expect.OfRole(second, suspects), expect.Down(first.String()), expect.Down(second.String()),
-		expect.ClusterInfo(survivor.String(), "cluster_state", "fail"),
+		expect.ClusterInfo(survivor.String(), "cluster_state", "fail"), hasHadTimeToAgree(),
 	).Named(name.En, name.Zh)
+}
+
+// hasHadTimeToAgree waits for a round of gossip after the suspicion, where waiting costs nothing.
+func hasHadTimeToAgree() kit.Check {
+	return expect.Condition(func(_ context.Context, r *kit.Run) error {
+		kills := clusterkit.EventsOfKind(r, lab.EventKilled, "")
+		isRecent := len(kills) > 0 && r.Lab.Clock().Now().Sub(kills[len(kills)-1].At) < 2*tourNodeTimeout
+		return expect.ErrorIf(r, isRecent && r.Simulated(), "the nodes still gossip about it", "节点还在互相通报")
+	})
 }
 
 // expectOneVoteInVain reads the role after the vote. A replica counts a vote as soon as it arrives.

@@ -88,9 +88,9 @@ func (m *StartScreen) challengesEntry() menuEntry {
 
 // withProgress replaces the note of an entry whose parts the learner has begun to finish.
 func withProgress(e menuEntry, done, all int) menuEntry {
-	switch {
-	case done == 0:
-	case done == all:
+	switch done {
+	case 0:
+	case all:
 		e.note, e.isBehind = "✓", true
 	default:
 		e.note = fmt.Sprintf("%d/%d", done, all)
