@@ -37,8 +37,8 @@ func tourClaims() []lessonClaims {
 		},
 		{
 			step: "kill", teaches: "a node is suspected after cluster-node-timeout",
-			bug:  "half of the node timeout is enough",
-			file: "cluster/tick.go", right: "min(waited, silent) > timeout", wrong: "min(waited, silent) > timeout/2",
+			bug:  "a tenth of the node timeout is enough",
+			file: "cluster/tick.go", right: "min(waited, silent) > timeout", wrong: "min(waited, silent) > timeout/10",
 			check: "node-3 is down, and node-4 is the master",
 		},
 		{
