@@ -315,7 +315,9 @@ func (p scenarioPlayer) send(ctx context.Context, t TypedLine) (refused []Refusa
 	}
 	key := nodeGeneration{n, n.process.Status().Generation}
 	if p.conns[key] == nil {
-		p.conns[key] = n.Client(func(o *redis.Options) { o.PoolSize = 1 })
+		// Lines are sent one by one, so they share a connection in any pool. A pool of one would refuse to dial for a
+		// second after each failure.
+		p.conns[key] = n.Client(func(*redis.Options) {})
 	}
 	c, wasReachable := p.conns[key], n.State() == StateUp && !l.IsSilent(ClientEnd, n.Addr())
 	defer context.AfterFunc(ctx, func() { _ = c.Close() })() // go-redis waits for a reply whether or not ctx is canceled

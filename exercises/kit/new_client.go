@@ -10,6 +10,10 @@ import (
 // newClientBufferSize is far less than go-redis's default, because checks make a client for each look.
 const newClientBufferSize = 4 << 10
 
+// newClientPoolSize is more than the one dial of a call. A pool that has failed as often as it is large keeps dialing
+// in a goroutine, which outlives the client by up to a second.
+const newClientPoolSize = 2
+
 // Call makes one call on a new go-redis client of a node, and closes the client. Unlike the node's own [lab.Node.Client], it leaves no
 // connection behind, and it meets the node as any new client does. A running check has the call in its Trace.
 //
@@ -31,7 +35,8 @@ func callOnNewClient[C interface{ Close() error }](
 		return err
 	}
 	o := n.ClientOptions(lab.ClientEnd)
-	o.Protocol, o.PoolSize, o.ReadTimeout = 2, 1, wire.DefaultTimeout // a busy machine may need longer than go-redis waits
+	o.Protocol, o.ReadTimeout = 2, wire.DefaultTimeout // a busy machine may need longer than go-redis waits
+	o.PoolSize = newClientPoolSize
 	o.ReadBufferSize, o.WriteBufferSize = newClientBufferSize, newClientBufferSize
 	for _, change := range opts {
 		change(o)
