@@ -111,18 +111,18 @@ func (a api) disturbances() (n int) {
 	return n
 }
 
-// awaitNoSuspects waits for the answers that the master owes the sentinels. On a fast clock, a short stall of the
-// machine makes those late, and Inspect then rightly sees a risk.
-func awaitNoSuspects(t *testing.T, l *lab.Lab) {
+// inspectUntilJudged repeats Inspect while it sees a risk, for up to a minute. A late reply of the master is such a
+// risk. It follows a stall of the machine, and each failover: a sentinel may need a second to reach the new master.
+func (a api) inspectUntilJudged() (control.Checks, error) {
 	deadline := time.After(time.Minute)
 	for {
-		v, _ := l.DataRisks(t.Context()) // for its fresh view
-		if len(v.Suspects()) == 0 {
-			return
+		c, err := a.Inspect(a.t.Context())
+		if c.Verdict != verdict.NotJudged {
+			return c, err
 		}
 		select {
 		case <-deadline:
-			t.Fatal("the sentinels still miss their master")
+			return c, err
 		case <-time.After(10 * time.Millisecond):
 		}
 	}
@@ -156,11 +156,11 @@ func TestInspectOnlyReads(t *testing.T) {
 		t.Run(c.lines, func(t *testing.T) {
 			a := serve(t, c.topology, control.Options{})
 			a.lab.MayBeEmpty(func() { a.do(strings.Split(c.lines, "; ")...) })
-			if strings.HasSuffix(c.lines, failover) {
-				awaitNoSuspects(t, a.lab)
-			}
 			before := a.disturbances()
 			got, err := a.Inspect(t.Context())
+			if got.Verdict == verdict.NotJudged && c.want == verdict.Passed {
+				got, err = a.inspectUntilJudged()
+			}
 			hasReason := (err == nil) == (c.reason == "") && strings.Contains(fmt.Sprint(err), c.reason)
 			if got.Verdict != c.want || !hasReason {
 				t.Errorf("got %s, %v; want %s, %q", summarize(got), err, c.want, c.reason)
