@@ -143,6 +143,21 @@ func TestADiagnosisHidesTheStateUntilTheLearnerAsks(t *testing.T) {
 	}
 }
 
+func TestARepairedDiagnosisSaysWhatIsLessSafe(t *testing.T) {
+	testset.All.Only(t)
+	beforeTask(t, "inproc", func(t *testing.T, b *builder) {
+		b.beginTask()
+		must(t, b.session.Lab().MustNode("node-1").Client().ConfigSet(t.Context(), "save", "").Err())
+		b.press("/c")
+		if b.shows("got: ") {
+			t.Errorf("before the repair, the screen says what a check has seen:\n%s", b.View())
+		}
+		must(t, b.session.Solve(t.Context()))
+		b.press("/c")
+		b.wantText("got: node-1 has a less safe value for save")
+	})
+}
+
 func TestABrokenRuleIsToldAtOnce(t *testing.T) {
 	beforeTask(t, "inproc", func(t *testing.T, b *builder) {
 		b.beginTask()

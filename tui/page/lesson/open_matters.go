@@ -131,7 +131,8 @@ func (m *stepModel) openCheckLines(s transcript.Style) []string {
 	}
 	head.Text = i18n.Format(i18n.WaitingFor, m.text.expand(checks[i].Name))
 	lines := head.Lines(s)
-	if m.HidesState() { // what the check has seen would give the fault away
+	// What a check has seen would give the fault away. The last one is about safety, and fails only after the repair.
+	if m.HidesState() && i < len(checks)-1 {
 		return lines
 	}
 	addDetail := func(label kit.Text, text string) {
