@@ -51,7 +51,7 @@ func deploySteps() []kit.Step {
 				cli(sentinel1, "sentinel replicas mymaster | grep s_down"),
 			},
 			Checks: []kit.Check{
-				expect.Down(replica.String()), expect.Provided(expectReplicaMarkedDown(replica), noticedInTime()),
+				expect.Down(replica.String()), expect.Provided(expectReplicaMarkedDown(replica), noticedInTime("slave")),
 				expect.Provided(stillLeads, startsNoFailover()),
 			},
 		},

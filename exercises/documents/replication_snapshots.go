@@ -96,16 +96,25 @@ func withSnapshotAtStart(node string, judge func(context.Context, *kit.Run, snap
 	return c
 }
 
-// expectLoadedKeys expects a node that has started during the step to have the keys of its snapshot.
+// expectLoadedKeys expects a node that has started during the step to have the keys of its snapshot. Once one
+// is missing, as after FLUSHALL, the step is lost.
 func expectLoadedKeys(node string) kit.Check {
-	return withSnapshotAtStart(node, func(ctx context.Context, r *kit.Run, s snapshotContent) error {
+	const lacksKey kit.Key[bool] = "lacks-loaded-key"
+	c := withSnapshotAtStart(node, func(ctx context.Context, r *kit.Run, s snapshotContent) error {
 		keys, err := r.Lab.MustNode(node).Client().Keys(ctx, "*").Result()
 		if err != nil {
 			return err
 		}
 		key, isMissing := firstAbsentKey(s.LastingKeys, keys)
+		lacksKey.Set(r, isMissing)
 		return expect.ErrorIf(r, isMissing, "%s lacks the key %q of its snapshot", "%s 缺少它快照里的键 %q", node, key)
 	})
+	c.Begin = expect.Sequence(c.Begin, func(_ context.Context, r *kit.Run) error {
+		lacksKey.Set(r, false)
+		return nil
+	})
+	c.Lost = func(r *kit.Run) bool { return lacksKey.Or(r, false) }
+	return c
 }
 
 // expectOnlyMissingWrites expects a replica that has started during the step to get a partial resync, if its snapshot

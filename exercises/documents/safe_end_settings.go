@@ -87,8 +87,15 @@ func readBothSettings(ctx context.Context, r *kit.Run, n *lab.Node) (bothSetting
 // mayLogInTo reports whether a replica has its master's password, now and after a restart. An open link
 // doesn't show that.
 func (s bothSettings) mayLogInTo(master bothSettings) bool {
-	return s.live["masterauth"] == master.live["requirepass"] && s.saved["masterauth"] == master.saved["requirepass"] &&
-		s.live["masteruser"] == master.live["masteruser"]
+	return s.live.hasLoginOf(master.live) && s.saved.hasLoginOf(master.saved)
+}
+
+func (s nodeSettings) hasLoginOf(master nodeSettings) bool {
+	if s["masterauth"] == "" { // the replica then sends no AUTH, whatever its masteruser is
+		return master["requirepass"] == ""
+	}
+	isKnownUser := slices.Contains([]string{"", "default", master["masteruser"]}, s["masteruser"])
+	return isKnownUser && s["masterauth"] == master["requirepass"]
 }
 
 // weakSetting is one of a node's unsafeNames.

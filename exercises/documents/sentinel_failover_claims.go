@@ -21,13 +21,18 @@ func sentinelSays(names ...string) expect.Match {
 
 // expectSentinelFailover expects what the routes say of a failover: when it begins, who may lead it, and how it ends.
 func expectSentinelFailover(old kit.Role) kit.Check {
-	return expect.Provided(expectSentinelsNameSuccessor(old), noticedInTime(), electedByTheRules(), followNewMaster(old)).
+	noticed := noticedInTime("master")
+	return expect.Provided(expectSentinelsNameSuccessor(old), noticed, electedByTheRules(), followNewMaster(old)).
 		Named("all sentinels name a new master, and its replicas follow it", "所有哨兵都给出新的主节点，从节点也改为复制它")
 }
 
-// noticedInTime expects the 3 s of the prose. They count from the last reply, or from the next ping.
-func noticedInTime() kit.Check {
-	return expect.Takes(sentinelSays(event.SDown), 1700*time.Millisecond, 4500*time.Millisecond)
+// noticedInTime expects the 3 s of the prose. They count from the last reply, or from the next ping. role is "master"
+// or "slave", as in the event: another sentinel may only now notice what the last step has killed.
+func noticedInTime(role string) kit.Check {
+	isNotice := func(e lab.Event) bool {
+		return sentinelSays(event.SDown)(e) && strings.HasPrefix(e.Fields["payload"], role+" ")
+	}
+	return expect.Takes(isNotice, 1700*time.Millisecond, 4500*time.Millisecond)
 }
 
 // demotedInTime expects an old master to stay one for about ten seconds.

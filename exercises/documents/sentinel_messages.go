@@ -101,7 +101,7 @@ func failoverMessageSteps(master kit.Role) []kit.Step {
 			Commands: []kit.Cmd{kit.AtLab("cut " + sentinel1 + " " + master.String())},
 			Messages: []kit.Messages{kit.See(message.Opinion).Of(sentinel1, sentinel2).First(2)},
 			Checks: []kit.Check{
-				expect.Provided(expectOnlySubjectivelyDown(sentinel1), noticedInTime(), pings.isOnTime()), stillUp,
+				expect.Provided(expectOnlySubjectivelyDown(sentinel1), noticedInTime("master"), pings.isOnTime()), stillUp,
 			},
 		},
 		{

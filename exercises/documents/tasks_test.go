@@ -92,6 +92,19 @@ func TestTasks(t *testing.T) {
 	}
 }
 
+// A replica without a masterauth sends no AUTH, so its masteruser does no harm.
+func TestAnUnusedMasteruserIsSafe(t *testing.T) {
+	testset.All.Only(t)
+	inproc.Bubble(t, func(t *testing.T) {
+		l := atTask(t, lessonByID(documents.ReplicasID).WithTask(0))
+		l.enter()
+		l.solve()
+		_, err := l.run.Type(t.Context(), kit.At("node-2", "config set masteruser nobody"), kit.At("node-2", "config rewrite"))
+		l.must(err)
+		l.mustPass()
+	})
+}
+
 // The learner leaves the task with passwords after each line, and once more while the master is dead.
 func TestProtectedGroupCanBeLeft(t *testing.T) {
 	testset.All.Only(t)

@@ -32,6 +32,7 @@ type Run struct {
 	needs            needsState
 	redirects        redirectLog
 	messages         atomic.Pointer[stepMessages] // of the step that has begun last
+	isUnattended     atomic.Bool                  // RunAll takes the steps
 
 	mu             sync.Mutex
 	currentStep    string
@@ -89,6 +90,9 @@ func (r *Run) AtMost(took, limit time.Duration) bool {
 
 // Simulated reports whether time is simulated, so that the machine's load does not change measured times.
 func (r *Run) Simulated() bool { return r.backend.Capabilities().SimulatedTime }
+
+// HasLearner reports whether somebody may take the steps in their own way. It is false in [Runner.RunAll].
+func (r *Run) HasLearner() bool { return !r.isUnattended.Load() }
 
 // Until calls probe every few milliseconds of lab time until it returns nil, for at most d.
 func (r *Run) Until(ctx context.Context, d time.Duration, what string, probe func(context.Context) error) error {

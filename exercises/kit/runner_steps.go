@@ -289,6 +289,7 @@ func (r *Runner) RunAll(ctx context.Context) (rep Report, err error) {
 	if err := r.Start(ctx); err != nil {
 		return rep, err
 	}
+	r.currentRun().isUnattended.Store(true)
 	for {
 		sr, err := r.takeStep(ctx, r.mode == Do)
 		if res, found := r.contradiction(sr.Outcome); found && err == nil {

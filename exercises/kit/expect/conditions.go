@@ -19,6 +19,7 @@ func Provided(c kit.Check, conditions ...kit.Check) kit.Check {
 		if condition.Begin != nil {
 			c.Begin = Sequence(condition.Begin, c.Begin)
 		}
+		c.Lost = eitherLost(c, condition)
 	}
 	c.Probe = func(ctx context.Context, r *kit.Run) (string, error) {
 		seen, err := main(ctx, r)
@@ -40,9 +41,9 @@ func Condition(judge Action) kit.Check {
 	return kit.Check{Probe: func(ctx context.Context, r *kit.Run) (string, error) { return "", judge(ctx, r) }}
 }
 
-// Takes is a condition for Provided: the nodes' first reaction to the learner's kill, cut or start must come between
-// two limits. It judges only simulated time, since a busy machine promises no times, and only a reaction with one
-// cause.
+// Takes is a condition for Provided: the nodes' first reaction to a step's kill, cut or start must come between two
+// limits. It judges only simulated time, since a busy machine promises no times, and only a reaction with one cause.
+// It never fails a learner, who may have caused the reaction in an earlier step, or before a break.
 func Takes(reaction Match, least, most time.Duration) kit.Check {
 	isCause := func(e lab.Event) bool {
 		return slices.Contains([]string{
@@ -51,9 +52,12 @@ func Takes(reaction Match, least, most time.Duration) kit.Check {
 		}, e.Kind)
 	}
 	c := Condition(func(_ context.Context, r *kit.Run) error {
+		if !r.Simulated() || r.HasLearner() {
+			return nil
+		}
 		events := Events(r, reaction.Or(isCause))
 		i := slices.IndexFunc(events, reaction)
-		if !r.Simulated() || i < 1 || !events[0].At.Equal(events[i-1].At) {
+		if i < 1 || !events[0].At.Equal(events[i-1].At) {
 			return nil
 		}
 		took := events[i].At.Sub(events[0].At)

@@ -2,6 +2,7 @@ package expect_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -31,18 +32,40 @@ func TestAConditionShowsOnlyIfItFails(t *testing.T) {
 	}
 }
 
+func TestALostConditionLosesItsCheck(t *testing.T) {
+	lost := kit.Check{Lost: func(*kit.Run) bool { return true }}
+	if c := expect.Provided(kit.Check{}, lost, kit.Check{}); c.Lost == nil || !c.Lost(nil) {
+		t.Error("the check can still hold, want it lost")
+	}
+}
+
+// restartTakes expects node-1 to be down for a number of seconds.
+func restartTakes(least, most time.Duration) kit.Check {
+	return expect.Takes(expect.Kind(lab.EventStarted, "node-1"), least*time.Second, most*time.Second)
+}
+
 func TestTakesJudgesBothLimits(t *testing.T) {
+	lines := []kit.Cmd{kit.AtLab("kill node-1"), kit.AtLab("wait 3s"), kit.AtLab("restart node-1")}
+	for _, c := range []struct {
+		least, most time.Duration
+		wantOK      bool
+	}{{2, 4, true}, {4, 5, false}, {1, 2, false}} {
+		step := kit.Step{Name: "s", Commands: lines, Checks: []kit.Check{restartTakes(c.least, c.most)}}
+		inproc.Bubble(t, func(t *testing.T) {
+			ex := kit.Exercise{ID: "t/x", Chapter: "t", Steps: []kit.Step{step}, Topology: lab.Single}
+			_, err := kit.New(ex, inproc.Sim(), kit.Watch, kit.En).RunAll(t.Context())
+			if isLate := strings.Contains(fmt.Sprint(err), "came after 3.0 s"); (err == nil) != c.wantOK || isLate == c.wantOK {
+				t.Errorf("%d s to %d s: got %v, want OK = %t", c.least, c.most, err, c.wantOK)
+			}
+		})
+	}
+}
+
+func TestTakesNeverFailsALearner(t *testing.T) {
 	lessontest.OnBench(t, kit.Exercise{Topology: lab.Single}, func(t *testing.T, b lessontest.Bench) {
-		started := expect.Kind(lab.EventStarted, "node-1")
-		takes := func(least, most time.Duration) kit.Check {
-			return expect.Takes(started, least*time.Second, most*time.Second)
-		}
-		b.Do(takes(0, 0).Begin)
+		b.Do(restartTakes(4, 5).Begin)
 		b.At(kit.LabNode, "kill node-1")
-		b.At(kit.LabNode, "wait 3s")
 		b.At(kit.LabNode, "restart node-1")
-		b.Holds(takes(2, 4), "")
-		b.Fails(takes(4, 5), "came after 3.0 s")
-		b.Fails(takes(1, 2), "came after 3.0 s")
+		b.Holds(restartTakes(4, 5), "")
 	})
 }

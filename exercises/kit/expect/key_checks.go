@@ -48,10 +48,19 @@ func Both(first, second kit.Check) kit.Check {
 		}
 		return r.Say("%s; %s", "%s；%s", seen, also), err
 	}
-	c.Lost = func(r *kit.Run) bool {
-		return first.Lost != nil && first.Lost(r) || second.Lost != nil && second.Lost(r)
-	}
+	c.Lost = eitherLost(first, second)
 	return c
+}
+
+// eitherLost returns the Lost of a check that needs two others.
+func eitherLost(first, second kit.Check) func(*kit.Run) bool {
+	switch {
+	case first.Lost == nil:
+		return second.Lost
+	case second.Lost == nil:
+		return first.Lost
+	}
+	return func(r *kit.Run) bool { return first.Lost(r) || second.Lost(r) }
 }
 
 // Reply expects a node to answer a command with want.
