@@ -21,15 +21,16 @@ type login struct{ user, password string }
 
 // acceptsLogin reports whether a node lets a new client in with a login. The attempt stays out of a check's proof.
 func acceptsLogin(ctx context.Context, r *kit.Run, node string, l login) (bool, error) {
-	if l.password == "" {
-		return false, nil
+	n, err := r.Node(node)
+	if err != nil || l.password == "" {
+		return false, err
 	}
-	var err error
-	_, _ = r.Aside(ctx, expect.Condition(func(ctx context.Context, r *kit.Run) error {
-		err = r.Call(node, func(c *redis.Client) redis.Cmder { return c.Ping(ctx) },
-			func(o *redis.Options) { o.Username, o.Password = l.user, l.password })
-		return nil // a refusal stays out too
-	}))
+	o := n.ClientOptions(lab.ClientEnd)
+	o.Username, o.Password = l.user, l.password
+	o.ReadBufferSize, o.WriteBufferSize = 1<<10, 1<<10
+	c := redis.NewClient(o)
+	defer func() { _ = c.Close() }()
+	err = c.Ping(ctx).Err()
 	if _, isRefusal := errors.AsType[redis.Error](err); isRefusal && !redis.HasErrorPrefix(err, "LOADING") {
 		return false, nil
 	}
