@@ -67,10 +67,11 @@ func (s *labState) addEvents(events []lab.Event) int {
 
 // keepLastKnown returns the view with the last known state of ended nodes. The lab only knows their planned role. But a
 // promoted replica that died was a master, and events and other sentinels still refer to a dead sentinel by its run ID.
+// A node whose files the lab has reset has no past.
 func keepLastKnown(v, before lab.View) lab.View {
 	for i := range v.Nodes {
 		n := &v.Nodes[i]
-		if old := before.Node(n.ID); n.Ended() && old.ID != "" {
+		if old := before.Node(n.ID); n.Ended() && !n.Unstarted && old.ID != "" {
 			n.Role, n.MasterID, n.MasterAddr = old.Role, old.MasterID, old.MasterAddr
 			n.Offset, n.ReplID, n.Backlog = old.Offset, old.ReplID, old.Backlog
 			if n.Sentinel == nil {
