@@ -80,16 +80,7 @@ func withBusRules(c kit.Check, rules ...busRule) kit.Check {
 }
 
 // turnDisturbances returns what has happened to nodes and links during the learner's turn.
-func turnDisturbances(r *kit.Run) []lab.Event {
-	return expect.Events(r, func(e lab.Event) bool {
-		switch e.Kind {
-		case lab.EventStarted, lab.EventKilled, lab.EventStopped, lab.EventExited, lab.EventPaused, lab.EventResumed,
-			lab.EventFault, lab.EventHealed:
-			return true
-		}
-		return false
-	})
-}
+func turnDisturbances(r *kit.Run) []lab.Event { return expect.Events(r, expect.IsDisturbance) }
 
 // keepsTime reports whether the machine has been fast enough to judge the times and the order of packets.
 func keepsTime(r *kit.Run) bool { return r.Simulated() || !r.Lab.Overload().MayExplainFailure() }

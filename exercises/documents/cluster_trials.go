@@ -62,12 +62,7 @@ func countCalls(ctx context.Context, r *kit.Run, nodes []string, commands ...str
 	return sum, nil
 }
 
-// isUpheaval reports whether an event is a change to a node's process, disk or links.
+// isUpheaval reports whether an event begins a disturbance, and doesn't only end one.
 func isUpheaval(e lab.Event) bool {
-	switch e.Kind {
-	case lab.EventStarted, lab.EventKilled, lab.EventStopped, lab.EventExited, lab.EventPaused, lab.EventFault,
-		lab.EventPowerOff, lab.EventDamaged, lab.EventAdvanced:
-		return true
-	}
-	return false
+	return expect.IsDisturbance(e) && e.Kind != lab.EventResumed && e.Kind != lab.EventHealed
 }

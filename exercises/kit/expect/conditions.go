@@ -41,21 +41,25 @@ func Condition(judge Action) kit.Check {
 	return kit.Check{Probe: func(ctx context.Context, r *kit.Run) (string, error) { return "", judge(ctx, r) }}
 }
 
+// IsDisturbance reports whether an event is a change to a node's process, disk, time or links.
+func IsDisturbance(e lab.Event) bool {
+	switch e.Kind {
+	case lab.EventStarted, lab.EventKilled, lab.EventStopped, lab.EventExited, lab.EventPaused, lab.EventResumed,
+		lab.EventFault, lab.EventHealed, lab.EventPowerOff, lab.EventDamaged, lab.EventAdvanced:
+		return true
+	}
+	return false
+}
+
 // Takes is a condition for Provided: the nodes' first reaction to a step's kill, cut or start must come between two
 // limits. It judges only simulated time, since a busy machine promises no times, and only a reaction with one cause.
 // It never fails a learner, who may have caused the reaction in an earlier step, or before a break.
 func Takes(reaction Match, least, most time.Duration) kit.Check {
-	isCause := func(e lab.Event) bool {
-		return slices.Contains([]string{
-			lab.EventKilled, lab.EventStopped, lab.EventExited, lab.EventStarted, lab.EventPaused, lab.EventResumed,
-			lab.EventFault, lab.EventHealed,
-		}, e.Kind)
-	}
 	c := Condition(func(_ context.Context, r *kit.Run) error {
 		if !r.Simulated() || r.HasLearner() {
 			return nil
 		}
-		events := Events(r, reaction.Or(isCause))
+		events := Events(r, reaction.Or(IsDisturbance))
 		i := slices.IndexFunc(events, reaction)
 		if i < 1 || !events[0].At.Equal(events[i-1].At) {
 			return nil
