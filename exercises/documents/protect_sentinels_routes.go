@@ -75,6 +75,12 @@ func protectedGroupRoutes() []kit.Route {
 		{Name: "auth-pass-first", Commands: solutionWith(func(g *groupLines) { // since Redis 6.2, any order works
 			g.monitor, g.authPass = g.authPass, g.monitor
 		})},
+		{Name: "user-for-replicas", Commands: solutionWith(func(g *groupLines) {
+			g.masterAuth = []kit.Cmd{
+				onNodeFiles("user copier on >other +psync +replconf +ping"),
+				onNodeFiles("masteruser copier"), onNodeFiles("masterauth other"),
+			}
+		})},
 		{Name: "sentinel-pass", Commands: solutionWith(func(g *groupLines) {
 			g.sentinelPasswords = append(g.sentinelPasswords,
 				onSentinelFiles("sentinel sentinel-pass "+sentinelPassword))

@@ -103,6 +103,10 @@ func (s safeEnd) findLoss(ctx context.Context, r *kit.Run, now safeguards) error
 	if err := findWeakerSetting(r, before.Weak, now.Weak); err != nil {
 		return err
 	}
+	if added := without(now.LockedOut, before.LockedOut...); len(added) > 0 {
+		return r.Errorf("%s couldn't log in to its master again: check masterauth, also in its file",
+			"%s 将无法再次登录它的主节点：请检查 masterauth，包括配置文件里的", added[0])
+	}
 	if err := s.findExposedSlot(r, before, now); err != nil {
 		return err
 	}
@@ -151,7 +155,8 @@ type safeguards struct {
 	Weak           []weakSetting
 	Faults         []string               // of the links between running nodes
 	Replicas       []string               // that have their master's writes, and could reconnect
-	Serving        []string               // those, their masters, and the masters with slots
+	LockedOut      []string               // replicas that have those writes only until their link closes
+	Serving        []string               // the Replicas, their masters, and the masters with slots
 	Replicated     map[string][]lab.Slots // of the masters that have such a replica
 	Masters        int                    // that have slots
 	ReadySentinels []string               // that could fail over; set only at the start
@@ -183,23 +188,40 @@ func readSafeguards(ctx context.Context, r *kit.Run) (s safeguards, err error) {
 			s.Faults = append(s.Faults, f.String())
 		}
 	}
-	var followed []string
-	for _, id := range runningOf(r, slices.Sorted(maps.Keys(settings))...) {
-		info, err := expect.Section(ctx, r, id, "replication")
-		if err != nil {
-			return s, err
-		}
-		master := nodeAt(r, info["master_host"], info["master_port"])
-		isLinked := info["master_link_status"] == "up" && isRunning(r, master)
-		if isLinked && settings[id].mayLogInTo(settings[master]) {
-			s.Replicas, followed = append(s.Replicas, id), append(followed, master)
-		}
+	followed, err := s.readReplicas(ctx, r, settings)
+	if err != nil {
+		return s, err
 	}
 	s.Serving = slices.Concat(s.Replicas, followed)
 	if !r.Lab.Nodes()[0].Spec().Cluster {
 		return s, nil
 	}
 	return s, s.readSlots(ctx, r, followed)
+}
+
+// readReplicas returns the masters that have a working replica.
+func (s *safeguards) readReplicas(ctx context.Context, r *kit.Run, settings map[string]bothSettings) ([]string, error) {
+	var followed []string
+	for _, id := range runningOf(r, slices.Sorted(maps.Keys(settings))...) {
+		info, err := expect.Section(ctx, r, id, "replication")
+		if err != nil {
+			return nil, err
+		}
+		master := nodeAt(r, info["master_host"], info["master_port"])
+		if info["master_link_status"] != "up" || !isRunning(r, master) {
+			continue
+		}
+		mayLogIn, err := settings[id].mayLogInTo(ctx, r, master, settings[master])
+		switch {
+		case err != nil:
+			return nil, err
+		case mayLogIn:
+			s.Replicas, followed = append(s.Replicas, id), append(followed, master)
+		default:
+			s.LockedOut = append(s.LockedOut, id)
+		}
+	}
+	return followed, nil
 }
 
 func (s *safeguards) readSlots(ctx context.Context, r *kit.Run, followed []string) error {

@@ -84,18 +84,21 @@ func readBothSettings(ctx context.Context, r *kit.Run, n *lab.Node) (bothSetting
 	return bothSettings{live, saved}, err
 }
 
-// mayLogInTo reports whether a replica has its master's password, now and after a restart. An open link
-// doesn't show that.
-func (s bothSettings) mayLogInTo(master bothSettings) bool {
-	return s.live.hasLoginOf(master.live) && s.saved.hasLoginOf(master.saved)
+// mayLogInTo reports whether a replica could log in to its master, now and after a restart. An open link doesn't
+// show that.
+func (s bothSettings) mayLogInTo(ctx context.Context, r *kit.Run, master string, its bothSettings) (bool, error) {
+	if isAccepted, err := s.live.mayLogInTo(ctx, r, master, its.live); !isAccepted {
+		return false, err
+	}
+	return s.saved.mayLogInTo(ctx, r, master, its.saved)
 }
 
-func (s nodeSettings) hasLoginOf(master nodeSettings) bool {
-	if s["masterauth"] == "" { // the replica then sends no AUTH, whatever its masteruser is
-		return master["requirepass"] == ""
+func (s nodeSettings) mayLogInTo(ctx context.Context, r *kit.Run, master string, its nodeSettings) (bool, error) {
+	sent := login{s["masteruser"], s["masterauth"]}
+	if sent.user == "" || sent.password == "" { // without a password, a replica sends no AUTH, whatever its user is
+		return sent.password == its["requirepass"], nil
 	}
-	isKnownUser := slices.Contains([]string{"", "default", master["masteruser"]}, s["masteruser"])
-	return isKnownUser && s["masterauth"] == master["requirepass"]
+	return acceptsLogin(ctx, r, master, sent)
 }
 
 // weakSetting is one of a node's unsafeNames.
