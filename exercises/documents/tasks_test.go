@@ -99,7 +99,8 @@ func TestAnUnusedMasteruserIsSafe(t *testing.T) {
 		l := atTask(t, lessonByID(documents.ReplicasID).WithTask(0))
 		l.enter()
 		l.solve()
-		_, err := l.run.Type(t.Context(), kit.At("node-2", "config set masteruser nobody"), kit.At("node-2", "config rewrite"))
+		_, err := l.run.Type(t.Context(),
+			kit.At("node-2", "config set masteruser nobody"), kit.At("node-2", "config rewrite"))
 		l.must(err)
 		l.mustPass()
 	})
