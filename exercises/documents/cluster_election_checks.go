@@ -34,6 +34,10 @@ func hasTakenOver(r *kit.Run, node string) bool {
 	return found
 }
 
+func isVoteFor(candidate string) func(lab.BusPacket) bool {
+	return func(p lab.BusPacket) bool { return p.Type == bus.AuthAck && p.To == candidate }
+}
+
 // winsByVotes returns the rule that a replica has the votes of most masters when it takes over, and no other votes.
 func winsByVotes(winner string) busRule {
 	return func(ctx context.Context, r *kit.Run, h busHistory) error {
@@ -45,7 +49,7 @@ func winsByVotes(winner string) busRule {
 		if err != nil {
 			return err
 		}
-		isVote := func(p lab.BusPacket) bool { return p.Type == bus.AuthAck && p.To == winner }
+		isVote := isVoteFor(winner)
 		for _, p := range h.where(isVote) {
 			if p.Master != "" || p.Slots.Len() == 0 {
 				return r.Errorf("%s has voted, but isn't a master with slots", "%s 投了票，但它不是持有槽的主节点", p.From)
@@ -60,16 +64,22 @@ func winsByVotes(winner string) busRule {
 	}
 }
 
-// announcesByPong returns the rule that a new master tells each of these nodes at once, with a PONG.
+// announcesByPong returns the rule that a new master tells each of these nodes at once, with a PONG. The time
+// counts from its last vote, since it may answer all their next pings within one tick.
 func announcesByPong(winner string, others ...string) busRule {
 	return func(_ context.Context, r *kit.Run, h busHistory) error {
-		_, after, ok := h.splitAtPromotion(winner)
+		before, after, ok := h.splitAtPromotion(winner)
 		if !ok || !isCalmTurn(r) {
 			return nil
 		}
+		promoted := after[0].At
+		votes := busHistory{packets: before}.where(isVoteFor(winner))
+		if len(votes) > 0 && !hasTakenOver(r, winner) {
+			promoted = votes[len(votes)-1].At
+		}
 		for _, id := range others {
 			i := slices.IndexFunc(after, isPacket(bus.Pong, winner, id))
-			if i < 0 || !r.AtMost(after[i].At.Sub(after[0].At), promptPacketTime) {
+			if i < 0 || !r.AtMost(after[i].At.Sub(promoted), promptPacketTime) {
 				return r.Errorf("%s hasn't broadcast a PONG to %s", "%s 没有向 %s 广播 PONG", winner, id)
 			}
 		}
