@@ -54,6 +54,8 @@ func importRules() []importRule {
 		{from: []string{"lab/internal/configcheck", "lab/internal/seal"},
 			forbidden: []string{"lab/backend", "net", "net/http", "os/exec"},
 			reason:    "explain uses it, and must be unable to dial or to start a process"},
+		{from: []string{"lab/evidence/internal/health"}, forbidden: []string{"lab/evidence/internal/rules"},
+			reason: "an all-clear must not depend on which causes the rules know"},
 		{from: []string{"lab/backend", "lab/internal/..."}, forbidden: []string{"lab"},
 			reason: "the contract and the machinery are below the lab, and declare what they need from it"},
 		{from: []string{"lab/...", "node/..."}, except: []string{"lab/internal/deploy", "lab/twin/..."},

@@ -61,8 +61,14 @@ type Input struct {
 	// Observations has what a watcher knows about nodes beyond their replies.
 	Observations []Observation
 
+	// Client has what a lab's client has met.
+	Client Client
+
 	read reading.Reader
 }
+
+// Client is what a lab's client has met.
+type Client = state.Client
 
 // ConfigChecker is a server's parser, such as new(inproc.Backend).
 type ConfigChecker interface {
@@ -114,6 +120,7 @@ func (in *Input) state() (*state.State, error) {
 	return in.reader().State(state.Circumstances{
 		IsPractice:   in.IsPractice,
 		Today:        in.Today,
+		Client:       in.Client,
 		Observations: lists.Map(in.Observations, Observation.parsed),
 	})
 }

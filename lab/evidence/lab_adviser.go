@@ -32,6 +32,7 @@ type LabNode struct {
 	File       *ConfigFile       // that it would start with; nil if unknown
 	Files      []string          // the names in its data folder; nil if unknown
 	HasBadDisk bool              // the lab has made it full or slow
+	WasStopped bool              // its last end was a clean one, and the lab hasn't damaged its files since
 	Folder     fs.FS             // its data folder; nil if that can't be read
 }
 
@@ -83,7 +84,7 @@ func (a *LabAdviser) SeeNode(n view.NodeView, known LabNode, r *Report) {
 			return strings.Contains(name, part)
 		})
 	}
-	h := runbook.Host{Settings: known.Settings, HasBadDisk: known.HasBadDisk,
+	h := runbook.Host{Settings: known.Settings, HasBadDisk: known.HasBadDisk, WasStopped: known.WasStopped,
 		MayHaveSnapshot: mayHave(".rdb"), MayHaveAOF: mayHave("appendonly") || mayHave(".aof")}
 	if known.File != nil {
 		h.MayHaveSnapshot = h.MayHaveSnapshot || slices.Contains(known.Files, known.File.Value("dbfilename"))

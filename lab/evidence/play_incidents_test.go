@@ -208,7 +208,8 @@ func (p *player) block(rule string) {
 
 func (p *player) awaitAbort(reason string, count int) {
 	p.until(func(view.View) bool {
-		return len(slices.DeleteFunc(p.Events(), func(e lab.Event) bool { return e.Fields["name"] != "-failover-abort-"+reason })) >= count
+		isOther := func(e lab.Event) bool { return e.Fields["name"] != "-failover-abort-"+reason }
+		return len(slices.DeleteFunc(slices.Clone(p.Events()), isOther)) >= count
 	})
 }
 

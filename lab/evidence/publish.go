@@ -24,6 +24,7 @@ func publish(st *state.State, judged report.Report) *Report {
 		Timeline: mapToList(st.Timeline, publishEntry),
 		Findings: mapToList(judged.Findings, publishFinding),
 		Unknowns: mapToList(judged.Unknowns, publishFinding),
+		Symptoms: lists.Map(judged.Symptoms, publishFinding),
 		Warnings: mapToList(st.Warnings, publishWarning),
 
 		state: st, nodes: map[*state.Node]*Node{}, byName: map[string]*Node{},
@@ -36,7 +37,7 @@ func publish(st *state.State, judged report.Report) *Report {
 	}
 	r.Failovers = mapToList(st.Failovers, r.publishFailover)
 	r.privateNames = func() map[string]string {
-		return listPrivateNames(st, slices.Concat(judged.Findings, judged.Unknowns))
+		return listPrivateNames(st, slices.Concat(judged.Findings, judged.Unknowns, judged.Symptoms))
 	}
 	return r
 }

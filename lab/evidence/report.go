@@ -35,6 +35,10 @@ type Report struct {
 	Unknowns  []Finding  `json:"unknowns"` // what the evidence leaves open; Fix says what to collect
 	Warnings  []Warning  `json:"warnings"` // that no rule knows, and that aren't routine
 
+	// Symptoms keep the evidence from showing that all is well, whatever the rules find. One that no finding explains
+	// is also among Findings, or among Unknowns if it has IsOpen.
+	Symptoms []Finding `json:"-"`
+
 	state        *state.State
 	nodes        map[*state.Node]*Node
 	byName       map[string]*Node
@@ -248,6 +252,15 @@ const (
 	Suspended      = string(kinds.Suspended)      // the system has stopped a node's process
 	RefusedCommand = string(kinds.RefusedCommand) // it holds only between two samples, although its reader may look later
 )
+
+// The kinds of a symptom.
+const (
+	Unexplained     = string(kinds.Unexplained)
+	UnexplainedLoss = string(kinds.UnexplainedLoss) // a lab's client misses acknowledged writes
+)
+
+// WithoutCause returns the text of a symptom that nothing explains.
+func WithoutCause(symptom Text) Text { return Text(rules.WithoutCause(say.Text(symptom))) }
 
 // Finding is a conclusion with the lines that support it.
 type Finding struct {

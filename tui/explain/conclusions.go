@@ -45,7 +45,8 @@ func (p Page) verdict() string {
 		return p.say("can't tell", "无法判断")
 	}
 	if slices.ContainsFunc(p.Report.Findings, func(f evidence.Finding) bool { return f.Tense == evidence.Past && !f.IsOver }) {
-		return p.say("passed as it is now, but see above for data that was lost earlier", "就现状而言通过，但此前有数据丢失，详见上文")
+		return p.say("passed as it is now, but data was lost earlier, or may have been: see above",
+			"就现状而言通过，但此前有数据丢失，或可能有，详见上文")
 	}
 	var down []string
 	for _, n := range p.Report.Nodes {

@@ -83,6 +83,8 @@ const (
 	Handshake         Kind = "handshake"
 	UnassignedSlots   Kind = "unassigned-slots"
 	SilentBus         Kind = "silent-bus"
+	NoAddress         Kind = "no-address"
+	NoEndpoint        Kind = "no-endpoint"
 	NewIdentity       Kind = "new-identity"
 	FewMasters        Kind = "few-masters"
 	UnprotectedMaster Kind = "unprotected-master"
@@ -166,6 +168,7 @@ const (
 	MasterDown     Kind = "master-down"
 	NoMaster       Kind = "no-master"
 	TwoMasters     Kind = "two-masters"
+	SeveralMasters Kind = "several-masters"
 	StrayMaster    Kind = "stray-master"
 	NodeDown       Kind = "node-down"
 	SharedAnnounce Kind = "shared-announce"
@@ -192,7 +195,14 @@ const (
 	WritableReplica   Kind = "writable-replica"
 	SmallBuffer       Kind = "small-buffer"
 	FileDiffers       Kind = "file-differs"
+	OwnReplica        Kind = "own-replica"
 	SharedFiles       Kind = "shared-files"
+)
+
+// Symptoms for which no rule knows a cause.
+const (
+	Unexplained     Kind = "unexplained"
+	UnexplainedLoss Kind = "unexplained-loss"
 )
 
 // What the evidence leaves open.

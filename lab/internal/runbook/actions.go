@@ -33,6 +33,7 @@ type effect int
 const (
 	keepsData      effect = iota
 	reconnects            // the node may sync with its master, or its replicas with it
+	meets                 // the members of the cluster find each other again, and replicas their masters
 	opensWrites           // the node accepts writes again
 	allowsFailover        // the sentinels or the cluster may choose a new master
 	promotes              // the node becomes the master

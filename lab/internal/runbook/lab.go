@@ -24,6 +24,7 @@ type Host struct {
 	Settings map[string]string // by its replies
 
 	HasBadDisk bool // the lab has made it full or slow
+	WasStopped bool // its last end was a clean one, and the lab hasn't damaged its files since
 
 	// These say how its next start goes.
 	MayHaveSnapshot, MayHaveAOF bool
@@ -43,6 +44,10 @@ type sighting struct {
 	wroteAt    time.Time // when it last took a write as a master
 
 	flushOffset int64 // its offset just after its last flush, or 0
+
+	// former is what its previous process held, if it had an append-only file, which has no replication ID. It is nil
+	// once the node has changed its role or reached a master.
+	former *holdings.Copy
 
 	wasWritable bool             // it has had replica-read-only no
 	waiting     []waitingCommand // that were sent to it since it last answered its clients
@@ -101,6 +106,14 @@ func (s *sighting) update(n view.NodeView, now time.Time) {
 			s.hasEnded, s.ending = true, s.endingOf(n)
 		}
 		return
+	}
+	switch {
+	case n.Role != s.Role, n.LinkStatus == "up", n.SyncInProgress:
+		s.former = nil
+	case n.RunID != s.RunID && s.endingOf(n).HadAOF:
+		s.former = new(holdings.InMemory(s.NodeView))
+	case n.RunID != s.RunID:
+		s.former = nil
 	}
 	if n.RunID != s.RunID || n.Keys != s.Keys || n.Changes != s.Changes || n.Offset < s.dataOffset {
 		s.dataOffset = n.Offset

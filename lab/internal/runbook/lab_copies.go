@@ -9,6 +9,9 @@ func (s *scene) covers(m, other *member) bool {
 	if other.Offset < m.last.flushOffset && !s.keepsUpWith(other, m) {
 		return false
 	}
+	if m.hasReloadedAllOf(other) {
+		return true
+	}
 	held := holdings.InMemory(m.last.NodeView)
 	held.IsCurrent = held.IsCurrent || s.keepsUpWith(m, other)
 	if m.last.hasEnded {
@@ -18,6 +21,17 @@ func (s *scene) covers(m, other *member) bool {
 		})
 	}
 	return held.Keys > 0 && holdings.Has(held, s.copyAsSeenBy(m, other)) == holdings.Yes
+}
+
+// hasReloadedAllOf reports whether a master of a cluster had all writes of its replica before both restarted, and has
+// loaded them again. The replica has got nothing since.
+func (m *member) hasReloadedAllOf(replica *member) bool {
+	had, theirs, host := m.last.former, replica.last.former, m.last.host
+	if had == nil || theirs == nil || !m.IsMaster || replica.IsMaster || !m.now.ClusterMode || !m.answers() {
+		return false
+	}
+	hasReloaded := host.WasStopped && !host.HasBadDisk && m.HasAOF && m.Flushes == 0 && m.Keys >= had.Keys
+	return hasReloaded && replica.Keys <= theirs.Keys && holdings.HasByHistory(*had, *theirs)
 }
 
 // keepsUpWith reports whether a replica gets the writes of another member as they come. Their offsets are from

@@ -40,6 +40,10 @@ func (s *scene) forecastOf(actions []Action) *forecast {
 			}
 		case a.Verb == Start, a.Verb == Resume, a.Verb == RepairHost, a.effect == reconnects:
 			f.changed[m] = true
+		case a.effect == meets:
+			for _, o := range s.members {
+				f.changed[o] = f.changed[o] || o.answers()
+			}
 		case a.effect == opensWrites:
 			f.opened = append(f.opened, m)
 		case a.effect == allowsFailover:

@@ -94,6 +94,8 @@ func (p *labPlan) remedies() []remedy {
 		return []remedy{(*labPlan).restoreVoters}
 	case kinds.BusCut, kinds.SilentBus, kinds.SlotsDisagree, kinds.ClusterDown, kinds.ClientClusterDown:
 		return []remedy{(*labPlan).restoreCluster}
+	case kinds.NoAddress, kinds.OldAddress:
+		return []remedy{(*labPlan).introduceMoved}
 	case kinds.TwoMasters:
 		return p.remediesForTwoMasters()
 	case kinds.ClientUnreachable:
@@ -301,6 +303,21 @@ func (p *labPlan) restoreCluster() {
 	voters := p.votersOf(p.leader)
 	if len(withoutEnded(voters...)) == len(voters) {
 		p.restore(withoutEnded(p.members...))
+	}
+}
+
+// introduceMoved tells a member of a cluster the addresses that it has lost or that are out of date.
+func (p *labPlan) introduceMoved() {
+	m := p.named[0]
+	if !m.answers() || m.now.Cluster == nil {
+		return
+	}
+	for _, listed := range m.now.Cluster.Members {
+		other := p.member(listed.NodeID)
+		isSameNode := other != nil && other.answers() && other.now.Cluster != nil && other.now.Cluster.MyID == listed.ID
+		if isSameNode && !listed.Me && listed.Addr != other.now.Addr {
+			p.introduce(m.Node, other.Node)
+		}
 	}
 }
 

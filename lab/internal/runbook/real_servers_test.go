@@ -46,6 +46,21 @@ func incidents() []incident {
 			}
 			o.hasMoved = true
 		}},
+		{"swapped addresses", "meet-again", "no-address", lab.Cluster(3, 0, lab.Set("ips", "own")), func(o *operator) {
+			a, b, c := o.Node("node-1"), o.Node("node-2"), o.Node("node-3")
+			for _, n := range o.Nodes() {
+				o.ask(n, "SHUTDOWN SAVE")
+				o.awaitExit(n)
+			}
+			o.must(a.TakeIP(o.ctx, b))
+			o.must(b.TakeIP(o.ctx, a))
+			o.must(c.Restart(o.ctx))
+			o.await(a, "CLUSTER NODES", "noaddr")
+			o.await(b, "CLUSTER NODES", "noaddr")
+			for _, n := range o.Nodes() {
+				o.await(n, "CLUSTER INFO", "cluster_state:ok")
+			}
+		}},
 		{"two masters of a cluster die", "recover-master", "no-majority", cluster, func(o *operator) {
 			o.fail(o.master, o.owner(key(1)))
 		}},

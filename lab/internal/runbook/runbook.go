@@ -66,6 +66,7 @@ type Situation struct {
 	Managed     string  // the service that runs the servers, if any
 
 	NeedsNoPassword bool // the master refuses a replica's masterauth because it has no password
+	LacksPermission bool // the master accepts a replica's login, but its ACL refuses the sync
 }
 
 // Step is one step of a procedure.
@@ -116,12 +117,14 @@ var (
 	FixSlots        = Procedure{"fix-slots", AllNodes, (*plan).fixSlots}
 	ForgetNodes     = Procedure{"forget-nodes", AllNodes, (*plan).forgetNodes}
 	Meet            = Procedure{"meet", AllNodes, (*plan).meet}
+	MeetAgain       = Procedure{"meet-again", OneNode, (*plan).meetAgain}
 )
 
 // Procedures returns all procedures.
 func Procedures() []Procedure {
 	return []Procedure{RecoverMaster, BreakCircle, EndSplitBrain, Restore, RepairDisk, RaiseMaxmemory, FreeConnections, WaiveReplicas, Unpause,
-		KillScript, SetMasterauth, BarReplica, LiftBufferLimit, ForgetSentinels, RenewID, LowerQuorum, FixSlots, ForgetNodes, Meet}
+		KillScript, SetMasterauth, BarReplica, LiftBufferLimit, ForgetSentinels, RenewID, LowerQuorum, FixSlots, ForgetNodes, Meet,
+		MeetAgain}
 }
 
 // startProblems keep a server from starting until somebody removes their cause.

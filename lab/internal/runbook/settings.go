@@ -116,7 +116,7 @@ func (p *plan) killScript() {
 // setMasterauth needs the master's key count, since the link may be all that keeps an empty master from a replica.
 func (p *plan) setMasterauth() {
 	master := p.master()
-	if master == nil || master.Keys < 0 || p.Problem != kinds.ReplicaAuth {
+	if master == nil || master.Keys < 0 || p.Problem != kinds.ReplicaAuth || p.LacksPermission {
 		return
 	}
 	for _, n := range filter(p.others(master), func(n *Node) bool { return n.Keys >= 0 && !n.IsLinked }) {
@@ -265,6 +265,20 @@ func (p *plan) meet() {
 	p.add(n, `echo "${NODES:?}" | xargs -n 2 `+n.cli("CLUSTER MEET"),
 		"If so, set the shell variable NODES to `IP PORT IP PORT …` with their new addresses, and have %s meet them.",
 		"如果是，请把 shell 变量 NODES 设为它们的新地址（`IP PORT IP PORT …`），让 %s 与它们握手。").
+		erases("Whatever replicas have that their masters lack: compare `INFO keyspace` first.",
+			"从节点上有而主节点上没有的数据：请先比较 `INFO keyspace`。")
+}
+
+// meetAgain gives a node the address of a member that it lists as noaddr. Only that member's own reply shows it.
+func (p *plan) meetAgain() {
+	if p.Other != nil && p.Other.HasReplied && p.Other.Host != "" {
+		p.introduce(p.Node, p.Other)
+	}
+}
+
+func (p *plan) introduce(n, other *Node) {
+	p.add(n, "", "Tell %s where %s is now.", "把 %[2]s 现在的地址告诉 %[1]s。", other).
+		sends(meets, "CLUSTER", "MEET", other.Host, other.Port).
 		erases("Whatever replicas have that their masters lack: compare `INFO keyspace` first.",
 			"从节点上有而主节点上没有的数据：请先比较 `INFO keyspace`。")
 }

@@ -9,6 +9,7 @@ import (
 	"cmp"
 	"slices"
 
+	"redislab/lab/evidence/internal/health"
 	"redislab/lab/evidence/internal/rules"
 	"redislab/lab/evidence/internal/state"
 	"redislab/lab/internal/lists"
@@ -19,6 +20,7 @@ import (
 // replies, and has no method that changes it. Its nodes are those of the state of all evidence.
 type Present struct {
 	current        rules.Judgement // without what is past, and without notes
+	symptoms       []health.Symptom
 	writes, master say.Text
 	unasked        []string
 	isListed       map[*state.Node]bool
@@ -60,7 +62,11 @@ func New(whole *state.State) *Present {
 		Findings: translateCurrent(j.Findings, inWhole), Unknowns: translateCurrent(j.Unknowns, inWhole),
 	}
 	j.Findings = rules.PutWorstFirst(j.Findings)
-	p.writes, p.master = j.Writes(st), j.Master(st)
+	p.symptoms = health.Symptoms(st)
+	p.writes, p.master = j.Writes(st, p.symptoms), j.Master(st)
+	for i := range p.symptoms {
+		p.symptoms[i].Nodes = translate(p.symptoms[i].Nodes, inWhole)
+	}
 	return p
 }
 
@@ -70,13 +76,19 @@ func translateCurrent(findings []rules.Finding, inWhole map[*state.Node]*state.N
 		if !f.Tense.IsCurrent() {
 			continue
 		}
-		nodes := lists.Map(f.Nodes, func(n *state.Node) *state.Node { return inWhole[n] })
-		f.Nodes = lists.Filter(nodes, func(n *state.Node) bool { return n != nil })
-		f.Subject = inWhole[f.Subject]
+		f.Nodes, f.Subject = translate(f.Nodes, inWhole), inWhole[f.Subject]
 		current = append(current, f)
 	}
 	return current
 }
+
+func translate(nodes []*state.Node, inWhole map[*state.Node]*state.Node) []*state.Node {
+	nodes = lists.Map(nodes, func(n *state.Node) *state.Node { return inWhole[n] })
+	return lists.Filter(nodes, func(n *state.Node) bool { return n != nil })
+}
+
+// Symptoms returns what keeps the replies from showing that all is well.
+func (p *Present) Symptoms() []health.Symptom { return slices.Clone(p.symptoms) }
 
 // Answers says whether writes work, and who the master is.
 func (p *Present) Answers() (writes, master say.Text) { return p.writes, p.master }

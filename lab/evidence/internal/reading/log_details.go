@@ -113,7 +113,7 @@ var syncFaults = []struct {
 	{state.TLSFails, regexp.MustCompile(`SSL|tls`)},
 	{state.NameUnresolved, regexp.MustCompile(`Name or service|name resolution|Name does not resolve`)},
 	// getaddrinfo sets no errno of its own
-	{state.DialNeverSent, regexp.MustCompile(`^Unable to connect to \w+: Invalid argument`)},
+	{state.DialNeverSent, regexp.MustCompile(`^Unable to connect to \w+: (Invalid argument|No such file|Success)`)},
 	{state.DialRefused, regexp.MustCompile(`Connection refused`)},
 	{state.DialUnanswered,
 		regexp.MustCompile(`No route to host|unreachable|Timeout connecting|^Error condition.*timed out|^Unable to connect`)},

@@ -20,6 +20,7 @@ var (
 	hostFlag             = regexp.MustCompile(`\s-h\s+([\w.:-]+)`)
 	portFlag             = regexp.MustCompile(`\s-p\s+(\d+)`)
 	unansweredPattern    = regexp.MustCompile(`^# (\S+:\d+: .+)`)
+	filterPattern        = regexp.MustCompile(`\|\s*([efr]?grep|rg|findstr|head|tail|awk|sed)\b`)
 	templatePattern      = regexp.MustCompile(`\{\{|\{%|<%|\$[{(A-Za-z_]`)
 	rootPromptPattern    = regexp.MustCompile(`^# \S*(redis|valkey)-cli |^# (docker|kubectl) .*-cli `)
 	memberPattern        = regexp.MustCompile(`^(?:\d+[:.]?\s+)?(\S+\s+\S*:\S+\s+[a-z,?]+(\s+\S+){4}\s+(dis)?connected.*)`)
@@ -123,7 +124,7 @@ func (f *fileReader) readTextLine(q rawLine) bool {
 	}
 	if isFence {
 		f.pasted, f.prompt, f.command, f.isCollected, f.addrs = nil, "", nil, false, nil
-		f.isTemplate, f.directives = false, nil
+		f.isTemplate, f.isFiltered, f.directives = false, false, nil
 	}
 	return isFence || f.leaveOver(q)
 }
@@ -166,6 +167,8 @@ func (f *fileReader) current(kind state.SourceKind, q rawLine, once string) *raw
 	if s.HasOwnPrompt = kind == state.ReplySource && f.prompt != ""; s.HasOwnPrompt {
 		if _, s.Port = address.Split(f.prompt); !address.IsOnEveryHost(f.prompt) && !address.IsMasked(f.prompt) {
 			s.Addr = f.prompt
+		} else if !f.isCollected && address.IsOnEveryHost(f.prompt) {
+			s.Prompt = f.prompt
 		}
 		if s.IsCollected = f.isCollected; len(f.addrs) > 0 {
 			s.Addr, s.Aliases = f.addrs[0], f.addrs[1:]
@@ -221,7 +224,7 @@ func (f *fileReader) readPrompt(line string) bool {
 			f.isCollected, f.addrs = false, nil
 		}
 	}
-	f.prompt = addr
+	f.prompt, f.isFiltered = addr, filterPattern.MatchString(line)
 	f.setCommand(strings.Fields(command))
 	return true
 }
@@ -333,7 +336,7 @@ func (f *fileReader) readClusterLine(q rawLine) bool {
 		id = fmt.Sprintf("?%d-%d", len(f.in.files), q.Line)
 	}
 	s := f.current(state.ReplySource, q, id)
-	s.IsTrimmed = s.IsTrimmed || isMasked // it doesn't say whose replica a node is
+	s.IsTrimmed = s.IsTrimmed || f.isFiltered || isMasked // a masked list doesn't say whose replica a node is
 	s.IsUnfiltered = s.IsUnfiltered || q.Line == 1 || slices.Equal(f.command, []string{"cluster", "nodes"})
 	if pong, err := strconv.ParseInt(words[5], 10, 64); err == nil {
 		s.LastPong = max(s.LastPong, pong)

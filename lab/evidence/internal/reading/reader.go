@@ -259,6 +259,7 @@ type fileReader struct {
 
 	label      string // in the prefix of the pasted line
 	promptRun  int
+	isFiltered bool              // the last command's output went through grep or the like
 	users      []string          // from a reply to ACL USERS; they may be secret, so no source keeps them
 	directives []carry.Directive // that no source has yet
 	isTemplate bool              // the directives have placeholders

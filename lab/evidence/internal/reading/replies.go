@@ -134,6 +134,10 @@ var silencePattern = regexp.MustCompile(`(?i)connection refused|timeout|timed ou
 // loginPattern matches collect's reasons for a node that didn't let it log in.
 var loginPattern = regexp.MustCompile(`^it (rejected the user|needs a password)`)
 
+// errorReplyPattern matches collect's reasons for a node that answered INFO with an error, and those errors themselves.
+var errorReplyPattern = regexp.MustCompile(`^(it answered|it is running in protected mode|this user may not|` +
+	`(BUSY|LOADING|MISCONF|NOPERM|DENIED|ERR) )`)
+
 // causeOf sorts collect's reason for a missing node.
 func causeOf(reason string) state.Cause {
 	switch {
@@ -147,6 +151,8 @@ func causeOf(reason string) state.Cause {
 		return state.NoAnswer
 	case loginPattern.MatchString(reason):
 		return state.NoLogin
+	case errorReplyPattern.MatchString(reason):
+		return state.ErrorReply
 	}
 	return state.OtherCause
 }

@@ -80,6 +80,7 @@ func (v *adviser) situation(f *rules.Finding) (s runbook.Situation, ok bool) {
 	s = v.base
 	s.Problem = f.Repair.Problem
 	s.NeedsNoPassword = f.Repair.LoginFault == state.NeedlessPassword
+	s.LacksPermission = f.Repair.LoginFault == state.MissingPermission
 	if len(f.Nodes) == 0 { // a pasted error may have only an address, or nothing
 		s.Node = &runbook.Node{Name: "HOST:PORT", Keys: -1}
 		if address.IsPlain(f.Addr) {

@@ -1,11 +1,13 @@
 package report
 
 import (
+	"redislab/lab/evidence/internal/health"
 	"redislab/lab/evidence/internal/history"
 	"redislab/lab/evidence/internal/present"
 	"redislab/lab/evidence/internal/rules"
 	"redislab/lab/evidence/internal/sentence"
 	"redislab/lab/evidence/internal/state"
+	"redislab/lab/internal/lists"
 	"redislab/lab/internal/runbook"
 	"redislab/lab/verdict"
 )
@@ -17,6 +19,7 @@ type Report struct {
 	Checks   []Check
 	Findings []rules.Finding // the worst first
 	Unknowns []rules.Finding
+	Symptoms []rules.Finding // whether or not a finding explains them
 
 	IsExcerpt bool
 }
@@ -24,20 +27,28 @@ type Report struct {
 // New applies the rules to a state, orders their findings, and gives the verdict and the summary.
 func New(st *state.State) Report {
 	all, now := rules.Apply(st), present.New(st)
+	var symptoms []health.Symptom
 	if now != nil {
 		shown, _ := now.Confirm(all)
-		all = shown.With(history.Additions(st, now, all))
+		all, symptoms = shown.With(history.Additions(st, now, all)), now.Symptoms()
+	} else {
+		symptoms = health.Symptoms(st)
+	}
+	if st.IsPractice {
+		all.Findings, all.Unknowns = withoutKinds(all.Findings, ofProduction), withoutKinds(all.Unknowns, ofProduction)
 	}
 
 	r := Report{Checks: checklist(st, now), IsExcerpt: isExcerpt(st, all.Findings)}
+	r.Symptoms = lists.Map(symptoms, rules.FindingOf)
+	all = all.WithUnexplained(r.Symptoms)
 	v := newAdviser(st)
 	v.noteWipes(all)
 	if st.IsPractice {
-		r.Findings = rules.PutWorstFirst(withoutKinds(all.Findings, ofProduction))
+		r.Findings = rules.PutWorstFirst(all.Findings)
 		v.advise(r.Findings, nil)
 		v.shorten(r.Findings)
 		r.Findings = orderForPractice(r.Findings)
-		r.Unknowns = withoutKinds(all.Unknowns, ofProduction)
+		r.Unknowns = all.Unknowns
 	} else {
 		r.Findings, r.Unknowns = rules.PutWorstFirst(all.Findings), all.Unknowns
 		v.advise(r.Findings, r.Unknowns)

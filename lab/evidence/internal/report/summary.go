@@ -31,7 +31,7 @@ type summarizer struct {
 
 func (z summarizer) summary() Summary {
 	j := rules.Judgement{Findings: z.findings, Unknowns: z.unknowns}
-	s := Summary{Writes: j.Writes(z.State), Master: j.Master(z.State), Data: z.data()}
+	s := Summary{Writes: j.Writes(z.State, nil), Master: j.Master(z.State), Data: z.data()}
 	current, past := rules.WithTense(z.findings, rules.Now, rules.Latent), rules.WithTense(z.findings, rules.Past)
 	switch {
 	case len(current) > 0:

@@ -3,6 +3,7 @@ package rules
 import (
 	"slices"
 
+	"redislab/lab/evidence/internal/health"
 	"redislab/lab/evidence/internal/sentence"
 	"redislab/lab/evidence/internal/state"
 	"redislab/lab/internal/kinds"
@@ -11,12 +12,14 @@ import (
 )
 
 // Writes says whether writes work. The worst finding must come first.
-func (j Judgement) Writes(st *state.State) say.Text {
+func (j Judgement) Writes(st *state.State, symptoms []health.Symptom) say.Text {
 	now := WithTense(j.Findings, Now)
 	if f, ok := WithEffect(now, StopsWrites); ok {
 		return say.Textf("They fail, as last seen (%s).", "就最后的情况看，写入失败（%s）。", f.Where())
 	} else if f, ok := WithEffect(now, FailsWrites); ok {
 		return say.Textf("Some clients fail now (%s).", "现在有客户端正在失败（%s）。", f.Where())
+	} else if i := slices.IndexFunc(symptoms, health.Symptom.FailsWrites); i >= 0 && st.IsCollected() {
+		return say.Textf("Some or all fail. %s", "部分或全部写入会失败。%s", symptoms[i].Text)
 	} else if f, ok := WithEffect(WithTense(j.Findings, Now, Latent), FailedWrites); ok {
 		return say.Textf("Some commands failed (%s). Whether they still do is unknown.", "有命令失败（%s），现在是否仍然如此未知。", f.Where())
 	}

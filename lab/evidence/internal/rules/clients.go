@@ -84,7 +84,7 @@ var (
 var explainedByDrop = []kinds.Kind{kinds.ClientClosed, kinds.ClientProtocol}
 
 func droppedClients(s *state.Source) int64 {
-	return counter("evicted_clients")(s) + counter("client_query_buffer_limit_disconnections")(s)
+	return state.Counter("evicted_clients")(s) + state.Counter("client_query_buffer_limit_disconnections")(s)
 }
 
 // redirectedWrites finds nodes that keep redirecting writes. That is a note while the other masters store enough for

@@ -60,7 +60,37 @@ var clusterRules = []rule{{
 		En: "%s doesn't list %s as a member: one of them was reset, forgotten, or has lost its nodes.conf.",
 		Zh: "%s 的成员列表里没有 %s：其中一个被重置、被遗忘，或丢失了 nodes.conf。",
 	},
-	advice: handshakeAdvice, explains: []kinds.Kind{kinds.UnassignedSlots, kinds.UnprotectedMaster},
+	advice: handshakeAdvice, explains: []kinds.Kind{kinds.UnassignedSlots, kinds.UnprotectedMaster, kinds.NoAddress},
+}, {
+	kind: kinds.NoAddress, tense: Now, effect: FailsWrites,
+	test: inState(lostAddresses),
+	words: say.Text{
+		En: "%s has lost the address of the master %s (noaddr), so it redirects clients to :0. " +
+			"That happens when another node answers at a member's address.",
+		Zh: "%s 丢失了主节点 %s 的地址（noaddr），因此把客户端重定向到 :0。另一个节点出现在成员原来的地址上时，就会这样。",
+	},
+	advice: advice{lesson: "cluster/nodes-file", text: say.Text{
+		En: "Find that master with `CLUSTER MYID`. `CLUSTER MEET` with its present address repairs the list. " +
+			"Give the nodes addresses that survive a restart.",
+		Zh: "请用 `CLUSTER MYID` 找到该主节点。对它现在的地址执行 `CLUSTER MEET` 即可修复列表。请让节点的地址在重启后保持不变。",
+	}},
+	procedures: []runbook.Procedure{runbook.MeetAgain},
+	explains:   []kinds.Kind{kinds.NoAddress, kinds.NewIdentity, kinds.ClientNodeAddress, kinds.ClientRedirects},
+}, {
+	kind: kinds.NoEndpoint, tense: Now, effect: FailsWrites,
+	test: inState(deadEnds),
+	words: say.Text{
+		En: "%s redirects clients to %s for the slots of %s, because of its cluster-preferred-endpoint-type. " +
+			"They don't get there.",
+		Zh: "%[1]s 把 %[3]s 的槽的客户端重定向到 %[2]s，原因是它的 cluster-preferred-endpoint-type。客户端到不了那里。",
+	},
+	advice: advice{text: say.Text{
+		En: "Set cluster-preferred-endpoint-type to ip on every node. The value hostname needs a " +
+			"cluster-announce-hostname on each, and unknown-endpoint needs a different port for each.",
+		Zh: "请在每个节点上把 cluster-preferred-endpoint-type 设为 ip。取值 hostname 要求每个节点都有 " +
+			"cluster-announce-hostname，取值 unknown-endpoint 要求各节点的端口互不相同。",
+	}},
+	explains: []kinds.Kind{kinds.ClientNodeAddress, kinds.ClientRedirects},
 }, {
 	kind: kinds.SlotsDisagree, tense: Now,
 	test: inState(disputedSlot),
@@ -156,9 +186,11 @@ var clusterRules = []rule{{
 		}},
 	explains: explainedByBus,
 }, {
-	kind: kinds.PartialList, standing: question, tense: Now, unless: foundAny,
+	kind: kinds.PartialList, standing: question, tense: Now, unless: foundOutage,
 	test: inSnapshot(func(st *state.State, s *state.Source) []match {
-		isHidden := func(m view.Member) bool { return m.Addr == "" && !m.Me && st.Service.Name == "" }
+		isHidden := func(m view.Member) bool {
+			return m.Addr == "" && !m.Me && !state.HasNoAddress(m) && st.Service.Name == ""
+		}
 		if s.IsWholeCluster() && !slices.ContainsFunc(s.Cluster.Members, isHidden) {
 			return nil
 		}
@@ -393,7 +425,7 @@ func strangers(st *state.State) (all []match) {
 		if s.IsCollected && first.IsCollected && first.Members[s.ID].Line == 0 &&
 			filepath.Dir(s.File) == filepath.Dir(first.File) {
 			m := saying(first.Node, s.Node).about(s.Node)
-			lostIDs := linesOf(first, func(m view.Member) bool { return slices.Contains(m.Flags, "noaddr") })
+			lostIDs := linesOf(first, func(m view.Member) bool { return state.HasNoAddress(m) })
 			if len(s.Cluster.Members) == 1 && len(lostIDs) == 1 {
 				m.lead, m.lacksWords = say.Textf("%s is alone, with a new ID: it has lost its nodes.conf, or was reset. "+
 					"The others still list the old ID, as noaddr.",
@@ -411,6 +443,35 @@ func strangers(st *state.State) (all []match) {
 			m := saying(s.Node, other.Node).about(s.Node).quoting(s.InfoQuotes["cluster_known_nodes"], other.Members[s.ID])
 			m.isOfCluster = true
 			all = append(all, m)
+		}
+	}
+	return all
+}
+
+// deadEnds finds the first redirect that no client can follow.
+func deadEnds(st *state.State) []match {
+	for _, s := range st.CurrentSnapshots() {
+		for _, m := range s.Cluster.Members {
+			if r := s.RedirectTo(m); hasSlots(m) && !m.Me && r.Fate == state.DeadEnd {
+				found := saying(s.Node, r.Addr, st.TitleOf(m.ID)).about(s.Node).quoting(r.Setting, s.Members[m.ID])
+				found.isOfCluster = true
+				return []match{found}
+			}
+		}
+	}
+	return nil
+}
+
+// lostAddresses finds the lists that have a master without an address. One that is marked as failed has the findings
+// of its failover.
+func lostAddresses(st *state.State) (all []match) {
+	for _, s := range st.CurrentSnapshots() {
+		for _, m := range s.Cluster.Members {
+			if hasSlots(m) && state.HasNoAddress(m) && !state.IsDown(m) && len(all) < maxCauses {
+				found := saying(s.Node, st.TitleOf(m.ID)).about(s.Node, st.ByKey[m.ID]).quoting(s.Members[m.ID])
+				found.isOfCluster = true
+				all = append(all, found)
+			}
 		}
 	}
 	return all
@@ -470,11 +531,15 @@ func openHandshakes(st *state.State) []match {
 
 func failedMembers(st *state.State, s *state.Source) []match {
 	hasFailed := func(m view.Member) bool {
-		return len(m.Slots) == 0 && (m.Health == view.HealthFail || slices.Contains(m.Flags, "noaddr")) &&
+		return len(m.Slots) == 0 && (m.Health == view.HealthFail || state.HasNoAddress(m)) &&
 			!hasJustHad(st, state.OldMaster, s, m)
 	}
 	m := saying(s.Node, titlesOf(st, s, hasFailed)).about(s.Node)
 	m.isOfCluster = true
+	dead := lists.Map(lists.Filter(s.Cluster.Members, hasFailed), func(m view.Member) *state.Node { return st.ByKey[m.ID] })
+	if len(dead) > 0 && areLeftovers(st, dead...) {
+		m.tense = Note
+	}
 	return matchIfAny(m, linesOf(s, hasFailed))
 }
 

@@ -177,7 +177,8 @@ var dataRules = []rule{{
 	advice: keysDifferAdvice,
 }, {
 	kind: kinds.ReplicaError, tense: Latent, later: pastOnceRecovered,
-	test: inLog{lines: []string{"== CRITICAL == This "}, endLines: syncedLines[:2]},
+	test: inLog{lines: []string{"== CRITICAL == This replica ", "== CRITICAL == This slave "},
+		endLines: syncedLines[:2]},
 	words: say.Text{
 		En: "On %s, a replicated command failed, so the replica's data may differ from its master's.",
 		Zh: "%s 上有一条复制来的命令执行失败，主从数据可能不一致。",

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net/netip"
 	"slices"
+	"time"
 
 	"redislab/lab/evidence/internal/sentence"
 	"redislab/lab/evidence/internal/state"
@@ -153,7 +154,7 @@ func judgeLink(st *state.State, n *state.Node, m *match) inLink {
 			return e.SyncFault == reason.fault || reason.fault == anyFault
 		})
 		switch {
-		case at < 0, isOutdated(s.Failures()[at], reason, s.Failures()):
+		case at < 0, isOutdated(s.Failures()[at], reason, s.Failures()), hangsAfter(st, n, s.Failures()[at]):
 			continue
 		case s.Reply == nil && (s.Failures()[at].Kind == kinds.ReplicaAuth || reason.advice == linkAdvice && hasOwnRule),
 			isExplained && reason.nature != refusal:
@@ -164,6 +165,9 @@ func judgeLink(st *state.State, n *state.Node, m *match) inLink {
 		}
 		*m = m.decidedBy(s.Failures()[at].Quote)
 		m.detail, m.advice = reason.words, &reason.advice
+		if reason.nature == silence && hasMovedFrom(s.Master, s.Dialed) {
+			m.detail = sentence.Join(say.Textf("It dials %s.", "它连接的是 %s。", s.Dialed), m.detail)
+		}
 		if reason.nature == login {
 			m.problem, m.loginFault = kinds.ReplicaAuth, s.LoginFault()
 			refusal := say.Textf("The master refuses its login", "主节点拒绝它登录")
@@ -192,9 +196,26 @@ func judgeLink(st *state.State, n *state.Node, m *match) inLink {
 	return unfinishedLink
 }
 
+// hasMovedFrom reports whether a node has answered collect at another address than the given one.
+func hasMovedFrom(n *state.Node, addr string) bool {
+	s := n.Reply()
+	return addr != "" && s.Source != nil && s.IsCollected && s.Addr != addr
+}
+
 // isOutdated reports whether a later dial has failed in another way than an error says.
 func isOutdated(e *state.Entry, reason syncError, failures []*state.Entry) bool {
 	return (reason.nature != silence || reason.fault == state.DialRefused) && hasDialFailedAfter(e, failures)
+}
+
+// hangsAfter reports whether a replica has dialed again after an error, and has been waiting since. It tries once a
+// second, so an error that still held would be in its log again.
+func hangsAfter(st *state.State, n *state.Node, e *state.Entry) bool {
+	const severalTries = 3 * time.Second
+	dial := n.Now().DialLog
+	if dial == nil || !dial.Last.After(n.Now().Errors[0].Last) {
+		return false
+	}
+	return st.IsCollectedAfter(e) && st.QuietAfter(dial) > severalTries
 }
 
 // hasDialFailedAfter reports whether a replica no longer reaches the master that gave it an error.
@@ -249,7 +270,7 @@ func whyByCounters(master *state.Node) (say.Text, *advice) {
 		return say.Textf("The master waits %s s before it sends a snapshot (repl-diskless-sync-delay).",
 			"主节点要等 %s 秒才发送快照（repl-diskless-sync-delay）。", delay), nil
 	}
-	if begun, _ := s.Growth(counter("sync_full")); begun > 0 {
+	if begun, _ := s.Growth(state.Counter("sync_full")); begun > 0 {
 		return say.Textf("The master has begun another full resync, so earlier ones may fail: on the replica's disk, "+
 			"or at a buffer limit or timeout.",
 			"主节点又开始了一次全量复制，可见之前的可能失败了：原因可能是从节点的磁盘、缓冲区上限或超时。"), nil

@@ -14,11 +14,7 @@ import (
 
 // gapRules say what the report doesn't cover. They come last, since most of them matter only if nothing else is wrong.
 var gapRules = []rule{{
-	kind: kinds.ClusterDown, tense: Now,
-	unless: func(earlier []Finding) bool {
-		_, isExplained := WithEffect(earlier, StopsWrites)
-		return isExplained || found(kinds.Unknown)(earlier)
-	},
+	kind: kinds.ClusterDown, tense: Now, unless: foundOutage,
 	test:   inState(clusterOutage),
 	words:  say.Text{En: "%s last reported that the cluster is down.", Zh: "%s 最后的状态是集群不可用。"},
 	advice: clusterDownAdvice,

@@ -169,11 +169,11 @@ func isRare(s state.Reply, code string) bool {
 }
 
 func tenseOfMisconf(s state.Reply, code string) Tense {
-	return tenseOfState(s, code, isStoppedBySave(s) || s.Info["aof_last_write_status"] == "err")
+	return tenseOfState(s, code, s.IsStoppedBySave() || s.Info["aof_last_write_status"] == "err")
 }
 
 func tenseOfNoReplicas(s state.Reply, code string) Tense {
-	return tenseOfState(s, code, lacksGoodReplicas(s))
+	return tenseOfState(s, code, s.LacksGoodReplicas())
 }
 
 func tenseOfBusy(s state.Reply, code string) Tense { return tenseOfState(s, code, false) }
@@ -182,7 +182,7 @@ func tenseOfBusy(s state.Reply, code string) Tense { return tenseOfState(s, code
 func tenseOfOOM(s state.Reply, code string) Tense {
 	mayRecur := s.FirstSample == nil && s.Get("maxmemory") > 0 && s.Get("used_memory_peak") >= s.Get("maxmemory")*9/10 &&
 		!strings.HasPrefix(s.Info["maxmemory_policy"], "allkeys") && !isRare(s, code)
-	return tenseOfState(s, code, refusesForMemory(s) || mayRecur)
+	return tenseOfState(s, code, s.RefusesForMemory() || mayRecur)
 }
 
 // tenseOfReadOnly blames a failover if the replica has been through one: clients go on writing there until they ask
@@ -206,7 +206,7 @@ func tenseOfDenial(s state.Reply, code string) Tense {
 // tenseOfWrongPass also counts a master that refuses logins and gets no writes, since a client that can't log in sends
 // nothing else.
 func tenseOfWrongPass(s state.Reply, code string) Tense {
-	written, _ := s.Growth(counter("rdb_changes_since_last_save"))
+	written, _ := s.Growth(state.Counter("rdb_changes_since_last_save"))
 	stored, _ := s.Growth((*state.Source).Writes)
 	return cmp.Or(nowIf(s.IsMaster() && errorGrowth(s, code) > 0 && written == 0 && stored == 0), tenseOfDenial(s, code))
 }

@@ -6,7 +6,6 @@ import (
 
 	"redislab/lab/evidence/internal/state"
 	"redislab/lab/say"
-	"redislab/lab/view"
 )
 
 // inReply is the test for a state that one server's INFO and settings show. The rule's words take the node.
@@ -43,9 +42,4 @@ func (t inReply) matches(st *state.State, r *rule) (all []match) {
 		all = append(all, m)
 	}
 	return all
-}
-
-// counter returns a function for growth that reads a field.
-func counter(field string) func(*state.Source) int64 {
-	return func(s *state.Source) int64 { return view.Number(s.Info, field, 0) }
 }

@@ -299,9 +299,9 @@ func outrunsReplica(s state.Reply) bool {
 		}
 		return widest
 	}
-	written, _ := s.Growth(counter("master_repl_offset"))
+	written, _ := s.Growth(state.Counter("master_repl_offset"))
 	widening, _ := s.Growth(gap)
-	seconds, _ := s.Growth(counter("uptime_in_seconds"))
+	seconds, _ := s.Growth(state.Counter("uptime_in_seconds"))
 	isWidening := widening > 0 && widening <= written // or else it is the gap of a replica that has just come online
 	return isWidening && seconds > 0 && gap(s.Source) > max(minGap, maxLag*written/seconds)
 }

@@ -235,7 +235,7 @@ func unsyncedSuccessor(st *state.State, n *state.Node) (match, bool) {
 
 func needsEveryReplica(s state.Reply) bool {
 	good := s.Get("min_slaves_good_slaves")
-	return s.IsMaster() && good > 0 && good == int64(minReplicas(s)) && good == s.Get("connected_slaves")
+	return s.IsMaster() && good > 0 && good == int64(s.MinReplicas()) && good == s.Get("connected_slaves")
 }
 
 // demandingHeir finds the first replica of a master that would need more replicas than the others.
@@ -243,8 +243,8 @@ func demandingHeir(st *state.State, n *state.Node) (match, bool) {
 	replicas := slices.DeleteFunc(st.ReplicasOf(n), func(o *state.Node) bool { return o.Now().IsGone() })
 	for _, o := range replicas {
 		s := o.Reply()
-		if isHeir(st, o) && minReplicas(s) >= len(replicas) && s.Value("min-replicas-max-lag", "min-slaves-max-lag") != "0" {
-			return saying(o, minReplicas(s), len(replicas)-1).about(o).
+		if isHeir(st, o) && s.MinReplicas() >= len(replicas) && s.Value("min-replicas-max-lag", "min-slaves-max-lag") != "0" {
+			return saying(o, s.MinReplicas(), len(replicas)-1).about(o).
 				quoting(s.Quotes("min-replicas-to-write min-slaves-to-write")...), true
 		}
 	}

@@ -210,7 +210,7 @@ func lockedPeers(st *state.State, w *state.Watch) (match, bool) {
 			continue
 		}
 		s := cmp.Or(n.Now().Reply, new(state.Source))
-		if refused, _ := s.Growth(counter("total_error_replies")); refused > 0 || st.Observed(n).NeedsLogin {
+		if refused, _ := s.Growth(state.Counter("total_error_replies")); refused > 0 || st.Observed(n).NeedsLogin {
 			m = m.about(append(m.nodes, n)...).quoting(p.Quote, s.InfoQuotes["total_error_replies"])
 		}
 	}

@@ -26,7 +26,7 @@ var replacementRules = []rule{{
 		Zh: "请检查它的 `SLOWLOG GET`、所在主机和网络。超时时间必须长于它们的停顿。",
 	}},
 }, {
-	kind: kinds.UndonePromotion, tense: Note,
+	kind: kinds.UndonePromotion, tense: Now, later: noteOnceReplied,
 	test: inState(undonePromotions),
 	words: say.Text{
 		En: "%s made %s a replica again. Sentinels undo a promotion that they didn't make, so use SENTINEL FAILOVER.",
@@ -35,6 +35,19 @@ var replacementRules = []rule{{
 	advice: advice{lesson: "sentinel/failover", text: say.Text{
 		En: "Find out who sent REPLICAOF NO ONE. Any writes to that node meanwhile are lost.",
 		Zh: "请查明是谁发送了 REPLICAOF NO ONE。在此期间写入该节点的数据都已丢失。",
+	}},
+}, {
+	kind: kinds.UndonePromotion, standing: question, tense: Now, later: noteOnceReplied,
+	test: inState(unexplainedDemotion),
+	words: say.Text{
+		En: "%s made %s a replica again, because it acted as a master that the sentinels hadn't chosen. Common causes: " +
+			"somebody promoted it with REPLICAOF NO ONE, it restarted without `replicaof`, or it is an old master.",
+		Zh: "%s 把 %s 改回了从节点，因为它自称主节点，却不是哨兵选出的。常见原因：有人用 REPLICAOF NO ONE 提升了它、它重启时没有 `replicaof`，或它是旧主节点。",
+	},
+	advice: advice{lesson: "sentinel/failover", text: say.Text{
+		En: "To change the master, use SENTINEL FAILOVER: sentinels undo any other promotion. " +
+			"Any writes to that node meanwhile are lost.",
+		Zh: "要更换主节点，请使用 SENTINEL FAILOVER：哨兵会撤销其他任何提升。在此期间写入该节点的数据都已丢失。",
 	}},
 }, {
 	kind: kinds.LostWrites, tense: Now, effect: LosesData,
@@ -98,7 +111,7 @@ func mayHaveBeenReplica(st *state.State, old *state.Node, suspicion *state.Entry
 	if run == nil {
 		return false
 	}
-	if run.Demoted != nil {
+	if run.Demoted != nil && !run.Demoted.Source.First.After(suspicion.At) {
 		return run.Demoted.At.Before(suspicion.At)
 	}
 	return st.IsPractice && old.Role == view.Replica
@@ -132,6 +145,19 @@ func undonePromotions(st *state.State) []match {
 		return nil
 	}
 	return []match{saying(undoing.Source.Node, p.Node).about(p.Node).at(undoing).quoting(undoing.Quote, p.At.Quote)}
+}
+
+// unexplainedDemotion finds the last +convert-to-slave, if nothing shows how its node became a master.
+func unexplainedDemotion(st *state.State) []match {
+	e := lists.Last(lists.Filter(st.Timeline, func(e *state.Entry) bool { return e.Name() == event.ConvertToReplica }))
+	if e == nil {
+		return nil
+	}
+	n := st.Subject(e)
+	if n == nil || n.Part != 0 || st.HasFailover(n.Name, true) {
+		return nil
+	}
+	return []match{saying(e.Source.Node, n).about(n).at(e).quoting(e.Quote)}
 }
 
 // unreplicatedWrites finds the one recent promotion that can explain why a client misses writes. A master that still

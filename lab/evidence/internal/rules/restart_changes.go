@@ -278,7 +278,7 @@ func isAnotherFolder(_ state.Reply, running, inFile string) bool {
 func isTooLittleMemory(s state.Reply, running, inFile string) bool {
 	limit, _ := bytesize.Parse(inFile)
 	isLower := running == "0" || limit < s.Get("maxmemory")
-	return limit > 0 && isLower && limit < countedMemory(s)
+	return limit > 0 && isLower && limit < s.CountedMemory()
 }
 
 // binds reports whether the value of bind may cover a host. Names and "*" may, and any value may cover a name.

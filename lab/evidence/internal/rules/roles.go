@@ -8,6 +8,7 @@ import (
 	"redislab/lab/evidence/internal/sentence"
 	"redislab/lab/evidence/internal/state"
 	"redislab/lab/internal/kinds"
+	"redislab/lab/internal/lists"
 	"redislab/lab/internal/runbook"
 	"redislab/lab/say"
 	"redislab/lab/view"
@@ -137,6 +138,31 @@ var roleRules = []rule{{
 		Zh: "请对两个节点分别运行 `redislab collect`，再一起分析这两个文件夹。",
 	}},
 }, {
+	kind: kinds.SeveralMasters, standing: question, tense: Now, unless: found(kinds.TwoMasters),
+	test: inState(unrelatedMasters),
+	words: say.Text{
+		En: "%d masters have replied: %s. If they should hold the same data, that is a split brain.",
+		Zh: "有 %d 个主节点给出了回复：%s。如果它们本应持有同一份数据，这就是脑裂。",
+	},
+	advice: advice{lesson: "sentinel/lost-writes", text: say.Text{
+		En: "Find out whether they belong together. If so, see with `CLIENT LIST` which one clients write to, and back " +
+			"both up before you demote one. If not, explain each deployment by itself.",
+		Zh: "请确认它们是否属于同一套部署。如果是，请用 `CLIENT LIST` 查看客户端在写入哪一个，并在降级任何一个之前备份两者。如果不是，请分别分析每套部署。",
+	}},
+}, {
+	kind: kinds.OwnReplica, tense: Latent, topic: ofFiles, unless: found(kinds.NoMaster),
+	test: inEach(replicatesItselfByFile),
+	words: say.Text{
+		En: "The file of %s has its own address in `replicaof`. " +
+			"Started with that file, the server is a replica of itself: it never syncs, and refuses writes with READONLY.",
+		Zh: "%s 的配置在 `replicaof` 里写的是它自己的地址。用这份配置启动后，它会成为自己的从节点：永远无法同步，并用 READONLY 拒绝写入。",
+	},
+	advice: advice{risk: runbook.SyncsReplica, lesson: "replication/start-all", text: say.Text{
+		En: "Remove that line from a master's file. In a replica's file, write the master's address.",
+		Zh: "请从主节点的配置里删除这一行。从节点的配置里应写主节点的地址。",
+	}},
+	explains: explainedByRoles,
+}, {
 	kind: kinds.NodeDown, standing: question, tense: Now,
 	test: inState(func(st *state.State) []match { return strays(st, view.Replica) }),
 	words: say.Text{
@@ -230,6 +256,52 @@ func undemotedMasters(st *state.State) (all []match) {
 	return all
 }
 
+// unrelatedMasters finds masters in one input that neither a cluster nor sentinels tell apart. A watcher sorts its
+// nodes into groups by itself.
+func unrelatedMasters(st *state.State) []match {
+	var m match
+	var histories []string
+	hasUnnamed := false
+	for _, s := range st.Replies() {
+		history := s.Info["master_replid"]
+		isRepeat := address.IsID(history) && slices.Contains(histories, history) // a second sample of one server
+		isApart := s.Info["cluster_enabled"] == "1" || s.Node.Part == state.OldMaster
+		if s.Info["role"] != "master" || !repliedAsMaster(st, s.Node) || isRepeat || isApart {
+			continue
+		}
+		isNamed := slices.ContainsFunc(s.Node.Sentinels, func(w *state.Watch) bool { return w.Master == s.Node })
+		histories, hasUnnamed = append(histories, history), hasUnnamed || !isNamed
+		m = m.about(append(m.nodes, s.Node)...).quoting(s.InfoQuotes["role"])
+	}
+	if len(m.nodes) < 2 || !hasUnnamed || len(st.Observations) > 0 {
+		return nil
+	}
+	m.args = []any{len(m.nodes), sentence.List(m.nodes)}
+	return []match{m}
+}
+
+// replicatesItselfByFile finds a replicaof line with the server's own port and host.
+func replicatesItselfByFile(_ *state.State, n *state.Node) (match, bool) {
+	d, ok := n.FileSetting("replicaof")
+	if !ok {
+		d, ok = n.FileSetting("slaveof")
+	}
+	port, hasPort := n.FileSetting("port")
+	if !ok || n.Now().Status == state.LinkUp || n.HasSetting("include") || d.Args[1] != cmp.Or(n.Port, "6379") {
+		return match{}, false
+	}
+	m := saying(n).about(n).quoting(d.Quote, port.Quote)
+	for _, name := range []string{"bind", "replica-announce-ip", "slave-announce-ip"} {
+		own, _ := n.FileSetting(name)
+		isForwarded := name != "bind" && (n.HasSetting("replica-announce-port") || n.HasSetting("slave-announce-port"))
+		if slices.Contains(own.Args, d.Args[0]) && !isForwarded {
+			return m.quoting(own.Quote), true
+		}
+	}
+	// Without a port in the file, the command line may give each server its own.
+	return m, n.FollowsItself || (hasPort && address.IsOnEveryHost(address.Join(d.Args[0], d.Args[1])))
+}
+
 // isMissedMaster reports whether a node is down that nothing shows to be a replica, or replaced. A failover's rules
 // judge its old master.
 func isMissedMaster(st *state.State, n *state.Node) bool {
@@ -276,8 +348,26 @@ func downNodes(st *state.State, areCollected bool) []match {
 	if len(m.nodes) == 0 {
 		return nil
 	}
-	m.args = []any{sentence.List(m.nodes)}
+	if m.args = []any{sentence.List(m.nodes)}; areLeftovers(st, m.nodes...) {
+		if m.tense = Note; st.IsCluster { // the note on failed members names them
+			return nil
+		}
+	}
 	return []match{m}
+}
+
+// areLeftovers reports whether dead nodes are only remembered: no watcher has seen them run, and fresh replies show
+// that the masters have enough replicas without them. That is one each in a cluster, and two elsewhere.
+func areLeftovers(st *state.State, dead ...*state.Node) bool {
+	needed := 2
+	if st.IsCluster {
+		needed = 1
+	}
+	isLinked := func(n *state.Node) bool { return state.HasAsked(n) && n.Reports("master_link_status", state.LinkUp) }
+	lacksReplicas := func(n *state.Node) bool { return len(lists.Filter(n.Replicas, isLinked)) < needed }
+	wasSeen := func(n *state.Node) bool { return n != nil && (st.Observed(n).Role != "" || state.HasAsked(n)) }
+	masters := st.Masters()
+	return len(masters) > 0 && !slices.ContainsFunc(masters, lacksReplicas) && !slices.ContainsFunc(dead, wasSeen)
 }
 
 // replicationCircle finds replicas that replicate each other, or a replica of itself. If a master of their data

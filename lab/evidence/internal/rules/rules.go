@@ -125,6 +125,11 @@ func with(list []kinds.Kind, more ...kinds.Kind) []kinds.Kind { return slices.Co
 
 func foundAny(earlier []Finding) bool { return len(earlier) > 0 }
 
+func foundOutage(earlier []Finding) bool {
+	_, stopsWrites := WithEffect(earlier, StopsWrites)
+	return stopsWrites || found(kinds.Unknown)(earlier)
+}
+
 // Apply judges a state by all rules. A sentence appears once in each tense.
 func Apply(st *state.State) Judgement {
 	type sentence struct {

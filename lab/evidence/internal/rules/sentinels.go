@@ -111,7 +111,7 @@ var sentinelRules = []rule{{
 		if s.Role != view.Replica || s.Reply == nil || !w.IsFrom(state.ReplySource) {
 			return match{}, false
 		}
-		if isLeading(w) {
+		if w.IsLeading() {
 			return match{}, false // it lists the old master until the end, whatever it gives clients
 		}
 		m := saying(w.Master, w.Name).about(w.Master).quoting(w.AddrQuote, s.Reply.InfoQuotes["role"])
@@ -391,7 +391,7 @@ func absentPeers(st *state.State, w *state.Watch) (match, bool) {
 func disagreements(st *state.State) (all []match) {
 	for _, group := range st.Watches() {
 		// A leader lists the old master until all replicas have synced, but gives clients the new one.
-		group = slices.DeleteFunc(group, func(w *state.Watch) bool { return !w.IsFrom(state.ReplySource) || isLeading(w) })
+		group = slices.DeleteFunc(group, func(w *state.Watch) bool { return !w.IsFrom(state.ReplySource) || w.IsLeading() })
 		if i := slices.IndexFunc(group, func(w *state.Watch) bool {
 			return st.NameOf(w.Addr) != st.NameOf(group[0].Addr)
 		}); i >= 0 {
@@ -401,12 +401,6 @@ func disagreements(st *state.State) (all []match) {
 		}
 	}
 	return all
-}
-
-func isLeading(w *state.Watch) bool {
-	return slices.ContainsFunc(w.AddrSource.Instances, func(in state.Instance) bool {
-		return in.Master == w.Name && in.HasFlag("failover_in_progress")
-	})
 }
 
 func noReplica(st *state.State, w *state.Watch) (match, bool) {

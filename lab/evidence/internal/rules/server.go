@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -11,7 +10,6 @@ import (
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/runbook"
 	"redislab/lab/say"
-	"redislab/lab/view"
 )
 
 var (
@@ -27,7 +25,7 @@ var repairDisk = []runbook.Procedure{runbook.RepairDisk}
 var serverRules = []rule{{
 	kind: kinds.SaveFailed, tense: Now, effect: StopsWrites,
 	test: inReply{fields: "rdb_last_bgsave_status stop-writes-on-bgsave-error dir errorstat_MISCONF",
-		holds: isStoppedBySave},
+		holds: state.Reply.IsStoppedBySave},
 	words: say.Text{
 		En: "%s couldn't write its last snapshot. A master in this state refuses writes with MISCONF.",
 		Zh: "%s 上一次保存快照失败。主节点会因此拒绝写入（MISCONF）。",
@@ -36,7 +34,7 @@ var serverRules = []rule{{
 }, {
 	kind: kinds.SaveFailed, tense: Now,
 	test: inReply{fields: "rdb_last_bgsave_status dir", holds: func(s state.Reply) bool {
-		return s.Info["rdb_last_bgsave_status"] == "err" && !isStoppedBySave(s)
+		return s.Info["rdb_last_bgsave_status"] == "err" && !s.IsStoppedBySave()
 	}},
 	words: say.Text{
 		En: "%s couldn't write its last snapshot, so a restart would lose the writes since the one before.",
@@ -141,7 +139,7 @@ var serverRules = []rule{{
 	test: inReply{fields: "omem mem_clients_normal client_recent_max_output_buffer client_longest_output_list used_memory",
 		holds: func(s state.Reply) bool {
 			buffers := max(s.Get("mem_clients_normal"), s.Get("client_recent_max_output_buffer"))
-			return buffers > s.Get("used_memory")/3 && (isFull(s) || buffers > 256<<20) ||
+			return buffers > s.Get("used_memory")/3 && (s.IsFull() || buffers > 256<<20) ||
 				s.Get("client_longest_output_list") > 10_000 || s.Get("omem") > 0
 		}},
 	words: say.Text{
@@ -156,7 +154,7 @@ var serverRules = []rule{{
 	explains: []kinds.Kind{kinds.OutOfMemory, kinds.ClientOOM},
 }, {
 	kind: kinds.OutOfMemory, tense: Now, effect: StopsWrites,
-	test: inReply{fields: "used_memory maxmemory maxmemory_policy db0 errorstat_OOM", holds: refusesForMemory,
+	test: inReply{fields: "used_memory maxmemory maxmemory_policy db0 errorstat_OOM", holds: state.Reply.RefusesForMemory,
 		detail: whyNoEviction},
 	words: say.Text{
 		En: "%s has reached maxmemory, so it refuses writes with OOM.",
@@ -167,7 +165,7 @@ var serverRules = []rule{{
 }, {
 	kind: kinds.OutOfMemory, tense: Latent,
 	test: inReply{fields: "used_memory maxmemory maxmemory_policy db0", holds: func(s state.Reply) bool {
-		return s.IsMaster() && isFull(s) && !refusesForMemory(s)
+		return s.IsMaster() && s.IsFull() && !s.RefusesForMemory()
 	}},
 	words: say.Text{
 		En: "%s is within 3 %% of maxmemory and can't evict, so it is about to refuse writes with OOM.",
@@ -264,7 +262,7 @@ var serverRules = []rule{{
 }, {
 	kind: kinds.MaxClients, tense: Now, effect: FailedWrites,
 	test: inReply{fields: "connected_clients maxclients rejected_connections", holds: func(s state.Reply) bool {
-		refused, _ := s.Growth(counter("rejected_connections"))
+		refused, _ := s.Growth(state.Counter("rejected_connections"))
 		return refused > 0 && isNearMaxClients(s)
 	}},
 	words: say.Text{
@@ -281,7 +279,7 @@ var serverRules = []rule{{
 	kind: kinds.MaxClients, tense: Now, effect: FailedWrites,
 	test: inReply{fields: "rejected_connections connected_clients maxclients", tense: tenseOfRefusedConnections,
 		holds: func(s state.Reply) bool {
-			grown, _ := s.Growth(counter("rejected_connections"))
+			grown, _ := s.Growth(state.Counter("rejected_connections"))
 			return grown > 0 || s.Get("rejected_connections")*10_000 > s.Get("total_connections_received")
 		}},
 	words: say.Text{
@@ -293,7 +291,7 @@ var serverRules = []rule{{
 	kind: kinds.MinReplicas, tense: Now, effect: StopsWrites,
 	test: inReply{fields: "min-replicas-to-write min-replicas-max-lag min_slaves_good_slaves connected_slaves " +
 		"errorstat_NOREPLICAS",
-		holds: lacksGoodReplicas, deciding: "min_slaves_good_slaves"},
+		holds: state.Reply.LacksGoodReplicas, deciding: "min_slaves_good_slaves"},
 	words: say.Text{
 		En: "%s has fewer good replicas than min-replicas-to-write, so it refuses writes with NOREPLICAS.",
 		Zh: "%s 的可用从节点少于 min-replicas-to-write，因此用 NOREPLICAS 拒绝写入。",
@@ -310,7 +308,7 @@ var serverRules = []rule{{
 	kind: kinds.Paused, tense: Now, effect: StopsWrites,
 	test: inReply{
 		fields: "paused_reason paused_actions paused_timeout_milliseconds master_failover_state cmdstat_client|pause",
-		holds:  isPaused, deciding: "paused_actions cmdstat_client|pause",
+		holds:  state.Reply.IsPaused, deciding: "paused_actions cmdstat_client|pause",
 	},
 	words: say.Text{
 		En: "%s holds back writes, because of CLIENT PAUSE, a shutdown, or a FAILOVER that hasn't ended.",
@@ -320,7 +318,7 @@ var serverRules = []rule{{
 }, {
 	kind: kinds.Paused, standing: question, tense: Now,
 	test: inReply{fields: "cmdstat_client|pause blocked_clients", holds: func(s state.Reply) bool {
-		return mayBePaused(s) && !isPaused(s)
+		return mayBePaused(s) && !s.IsPaused()
 	}},
 	words: say.Text{
 		En: "Somebody sent CLIENT PAUSE to %s, and this version doesn't show whether the pause has ended.",
@@ -417,24 +415,6 @@ func describeScript(st *state.State, m *match, _ []*state.Entry) {
 	}
 }
 
-func isStoppedBySave(s state.Reply) bool {
-	hasSavePoints := s.Value("save") != "" || !s.Node.HasSetting("save")
-	return s.Info["rdb_last_bgsave_status"] == "err" && s.Value("stop-writes-on-bgsave-error") != "no" && hasSavePoints
-}
-
-func countedMemory(s state.Reply) int64 {
-	return s.Get("used_memory") - s.Get("mem_not_counted_for_evict")
-}
-
-// isFull reports whether the node is at maxmemory, and has nothing that it may evict.
-func isFull(s state.Reply) bool {
-	policy, used, limit := s.Info["maxmemory_policy"], countedMemory(s), s.Get("maxmemory")
-	hasNoVolatileKeys := (s.Node.Keys() > 0 || used > limit) && s.Subfield("db0", "expires") == 0
-	cannotEvict := policy == "noeviction" || strings.HasPrefix(policy, "volatile") && hasNoVolatileKeys
-	mayNotEvict := cannotEvict || policy == "" && !s.IsCut
-	return limit > 0 && used > limit/100*97 && (mayNotEvict || used > limit/100*110)
-}
-
 // whyNoEviction says why a full server makes no room.
 func whyNoEviction(s state.Reply) say.Text {
 	switch policy := s.Info["maxmemory_policy"]; {
@@ -448,16 +428,6 @@ func whyNoEviction(s state.Reply) say.Text {
 	return say.Textf("It can't evict enough keys.", "它淘汰不了足够的键。")
 }
 
-// refusesForMemory is false for a master just below the limit whose replies show that it hasn't refused a write, or
-// stores some now.
-func refusesForMemory(s state.Reply) bool {
-	refused, _ := s.Growth(func(s *state.Source) int64 { return s.ErrorCount("OOM") })
-	stored, _ := s.Growth((*state.Source).Writes)
-	hasRoom := s.IsFresh() && countedMemory(s) < s.Get("maxmemory") &&
-		(s.ErrorCount("OOM") == 0 || refused == 0 && stored > 0)
-	return s.IsMaster() && isFull(s) && !hasRoom
-}
-
 // isSmallReplica is false for the replica of a full cache with the same limit, since a replica doesn't evict by itself.
 func isSmallReplica(s state.Reply) bool {
 	limit := s.Get("maxmemory")
@@ -469,7 +439,7 @@ func isSmallReplica(s state.Reply) bool {
 		return s.Get("used_memory") > limit/100*110
 	}
 	isSmaller := m.Get("maxmemory") == 0 || limit < m.Get("maxmemory")
-	return isSmaller && countedMemory(s) > limit || isFull(s) && s.Info["maxmemory_policy"] != m.Info["maxmemory_policy"]
+	return isSmaller && s.CountedMemory() > limit || s.IsFull() && s.Info["maxmemory_policy"] != m.Info["maxmemory_policy"]
 }
 
 // evictsAnyKey reports whether a server is set up as a cache.
@@ -480,7 +450,7 @@ func evictsAnyKey(s state.Reply) bool {
 // evictsAlone reports whether a master evicts any key between its two samples, while a replica of it would evict none
 // of those.
 func evictsAlone(s state.Reply) bool {
-	evicted, _ := s.Growth(counter("evicted_keys"))
+	evicted, _ := s.Growth(state.Counter("evicted_keys"))
 	return evicted > 0 && evictsAnyKey(s) && s.Subfield("db0", "expires") < s.Node.Keys() &&
 		slices.ContainsFunc(s.Node.Replicas, func(n *state.Node) bool {
 			return n.Now().Reply != nil && !evictsAnyKey(n.Reply())
@@ -493,46 +463,15 @@ func isNearMaxClients(s state.Reply) bool {
 
 // tenseOfRefusedConnections trusts a server that has let collect in and has room.
 func tenseOfRefusedConnections(s state.Reply) Tense {
-	grown, isKnown := s.Growth(counter("rejected_connections"))
+	grown, isKnown := s.Growth(state.Counter("rejected_connections"))
 	return pastIf(isKnown && grown == 0 ||
 		!isKnown && s.IsFresh() && !isNearMaxClients(s) && s.Value("protected-mode") != "yes")
 }
 
-func lacksGoodReplicas(s state.Reply) bool {
-	good := view.Number(s.Info, "min_slaves_good_slaves", -1)
-	return s.IsMaster() && good >= 0 && good < max(1, int64(minReplicas(s)))
-}
-
-// minReplicas is negative if it is unknown.
-func minReplicas(s state.Reply) int {
-	return state.Number([]byte(s.Value("min-replicas-to-write", "min-slaves-to-write")))
-}
-
-// isPaused also recognizes a pause that INFO doesn't state: a client waits, and nothing reaches the replicas.
-func isPaused(s state.Reply) bool {
-	const blockingCommands = "blpop brpop brpoplpush blmove blmpop bzpopmin bzpopmax bzmpop xread xreadgroup wait"
-	newlyBlocked, hasSamples := s.Growth(counter("blocked_clients"))
-	isOnlyReason := len(s.Node.Sentinels) > 0 || newlyBlocked > 0 || s.Calls("calls", blockingCommands) == 0
-	return cmp.Or(s.Info["paused_actions"], "none") != "none" ||
-		cmp.Or(s.Info["master_failover_state"], "no-failover") != "no-failover" ||
-		hasSamples && sendsOnlyPings(s) && s.Get("blocked_clients") > s.Get("clients_in_timeout_table") && isOnlyReason
-}
-
 // mayBePaused is false once the replication stream moves.
 func mayBePaused(s state.Reply) bool {
-	sent, _ := s.Growth(counter("master_repl_offset"))
-	return sent == 0 && sendsOnlyPings(s)
-}
-
-// sendsOnlyPings reports whether a master has got CLIENT PAUSE, and has taken no write between its samples. Its pings
-// to the replicas go on in such a pause.
-func sendsOnlyPings(s state.Reply) bool {
-	const pingBytes = 14
-	sent, _ := s.Growth(counter("master_repl_offset"))
-	seconds, _ := s.Growth(counter("uptime_in_seconds"))
-	changed, _ := s.Growth((*state.Source).Writes)
-	hasGotPause := s.Info["paused_actions"] == "" && s.Calls("calls", "client|pause") > s.Calls("calls", "client|unpause")
-	return s.IsMaster() && hasGotPause && changed == 0 && sent%pingBytes == 0 && sent <= pingBytes*(seconds+1)
+	sent, _ := s.Growth(state.Counter("master_repl_offset"))
+	return sent == 0 && s.SendsOnlyPings()
 }
 
 // failedCommands finds writes that fail with ERR. They are the application's own errors, unless no write has ever

@@ -196,7 +196,7 @@ var setupRules = []rule{{
 func protectedServers(st *state.State) []match {
 	var m match
 	for _, s := range st.Replies() {
-		grown, _ := s.Growth(counter("rejected_connections"))
+		grown, _ := s.Growth(state.Counter("rejected_connections"))
 		hasRefused := grown > 0 || s.Get("rejected_connections") > 0 && isLoneMember(s.Node)
 		if hasRefused && s.Value("protected-mode") == "yes" &&
 			s.Get("connected_clients")+s.Get("cluster_connections") < s.Get("maxclients")/2 &&

@@ -40,7 +40,7 @@ func (j *joiner) findAddresses() {
 			continue
 		}
 		o := cmp.Or(j.ByKey[byRunID[n.runID()]], j.byPromotion(n), byHost[hostKey{n.OwnName(), n.IsSentinel}], j.byDial(n),
-			j.byWatch(n), j.byOnlyServer(n))
+			j.byWatch(n), j.byOnlyServer(n), j.byPrompt(n))
 		isUnanswered := len(j.Nodes) == 2 && len(j.Unanswered) == 1 && n.LastLog() != nil && n.LastLog().Role == 'M'
 		if o == nil && portsDiffer[n.IsSentinel] && (count[n.IsSentinel] > 1 || isUnanswered) && sourcesByPort[n.Port] == 1 {
 			o = byPort[n.Port]
@@ -130,6 +130,35 @@ func (j *joiner) byWatch(n *Node) (found *Node) {
 		}
 	}
 	return found
+}
+
+// byPrompt returns the node that others know at the port in n's prompt, if the paste has prompts with several ports.
+// Those servers share a machine, so a port names one of them.
+func (j *joiner) byPrompt(n *Node) *Node {
+	prompted := lists.Filter(j.Nodes, func(o *Node) bool { return o.prompt() != "" && !o.IsSentinel })
+	if len(prompted) < 2 || !j.hasOwnPrompt(n) {
+		return nil
+	}
+	named := lists.Filter(j.Nodes, func(o *Node) bool {
+		_, port := address.Split(lists.Last(o.Addrs))
+		return port == n.Port
+	})
+	if len(named) != 1 {
+		return nil
+	}
+	return named[0]
+}
+
+// prompt returns the loopback address at which a node was asked in a paste, or "".
+func (n *Node) prompt() string {
+	return cmp.Or(lists.Map(n.Sources, func(s *Source) string { return s.Prompt })...)
+}
+
+// hasOwnPrompt reports whether a node has such an address, and no other node has the same.
+func (j *joiner) hasOwnPrompt(n *Node) bool {
+	return n.prompt() != "" && !slices.ContainsFunc(j.Nodes, func(o *Node) bool {
+		return o != n && o.prompt() == n.prompt()
+	})
 }
 
 // byOnlyServer returns the only server in the evidence, if n is the only configuration, and that server was started

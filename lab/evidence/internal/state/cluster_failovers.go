@@ -362,6 +362,9 @@ func countDown(s *Source) (n int) {
 // IsDown reports whether a member is flagged as fail or fail?
 func IsDown(m view.Member) bool { return m.Health == view.HealthFail || m.Health == view.HealthPFail }
 
+// HasNoAddress reports whether a member is flagged as noaddr.
+func HasNoAddress(m view.Member) bool { return slices.Contains(m.Flags, "noaddr") }
+
 // withSnapshots returns the rule that snapshots show for a master, if they show one that explains more than v.
 func (st *State) withSnapshots(master string, v Blocker) Blocker {
 	for _, s := range st.Snapshots {

@@ -49,7 +49,8 @@ type Cause int
 
 // The causes.
 const (
-	OtherCause Cause = iota // such as an error of the server
+	OtherCause Cause = iota // such as a failed TLS handshake
+	ErrorReply              // such as BUSY
 	NotDialed               // only the nodes of one machine were asked
 	NoListener              // the connection was refused
 	NoAnswer                // it timed out, or has no route
@@ -59,6 +60,9 @@ const (
 
 // IsSilent reports whether the node didn't answer at all.
 func (u Unanswered) IsSilent() bool { return u.Cause == NoListener || u.Cause == NoAnswer }
+
+// ShowsLife reports whether a server has replied at the address, although only with an error.
+func (u Unanswered) ShowsLife() bool { return u.Cause == ErrorReply || u.Cause == NoLogin }
 
 // IsUnreached reports whether nothing was heard from the address.
 func (u Unanswered) IsUnreached() bool { return u.IsSilent() || u.Cause == NoAddress }
@@ -105,7 +109,14 @@ type Circumstances struct {
 	IsPractice   bool      // the nodes are somebody's own processes on one machine, as in a tutorial
 	Today        time.Time // the day whose times need no date; zero for the last day of the evidence
 	Observations []Observation
+	Client       Client
 	Start        *Start // that a watcher asks about; may be nil
+}
+
+// Client is what a lab's client has met. Outside a lab, it is zero.
+type Client struct {
+	IsFailing     bool // some of its writes, at present
+	MissingWrites int  // that were acknowledged
 }
 
 // Observation is what somebody who watches a node over time knows, and no single reply shows. What is unknown is zero.

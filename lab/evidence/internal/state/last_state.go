@@ -36,7 +36,11 @@ func (r *reducer) readFilesAndReplies() {
 		}
 	}
 	for _, u := range r.Unanswered {
-		if n := r.ByKey[u.Addr]; n != nil && u.IsSilent() && !r.IsReached(n) {
+		n := r.ByKey[u.Addr]
+		switch {
+		case u.ShowsLife(): // that outranks the opinion of its peers
+			r.setDown(n, false, u.Quote)
+		case u.IsSilent() && !r.IsReached(n):
 			r.setDown(n, true, u.Quote)
 		}
 	}
@@ -198,7 +202,10 @@ func (r *reducer) readOwnReplies(n *Node) {
 			if state.Status = s.Info["master_link_status"]; state.Status == LinkUp {
 				state.Link = Link{Status: LinkUp}
 			}
-			state.Syncing = map[string]Quote{"1": s.InfoQuotes["master_sync_in_progress"]}[s.Info["master_sync_in_progress"]]
+			state.Syncing = Quote{}
+			if s.Info["master_sync_in_progress"] == "1" && !r.hasFailedSince(s, state.Errors[0]) {
+				state.Syncing = s.InfoQuotes["master_sync_in_progress"]
+			}
 		}
 	}
 	if n.IsSentinel {

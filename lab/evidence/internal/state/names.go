@@ -71,6 +71,8 @@ func (j *joiner) labelNodes() {
 			hasNamedFile := (hasConfig || HasAsked(n)) && n.OwnName() != "" && !n.isNamedByFolder()
 			switch {
 			case hasPrefix, hasNamedFile, len(n.Addrs) > 0:
+			case j.hasOwnPrompt(n):
+				n.Label = n.prompt()
 			case len(writers) == 1 && !nodeNamePattern.MatchString(n.OwnName()):
 				n.Label = n.program()
 			case n.isNamedByFolder():
@@ -110,5 +112,6 @@ func (n *Node) Key() string { return cmp.Or(n.observedName, lists.Last(n.Addrs),
 
 // IsAnonymous reports whether sentences have no address, ID or name for the node.
 func (n *Node) IsAnonymous() bool {
-	return n.Label == n.program() || len(n.Addrs)+len(n.IDs) == 0 && n.OwnName() == ""
+	hasName := n.OwnName() != "" || (n.Label != "" && n.Label == n.prompt())
+	return n.Label == n.program() || (len(n.Addrs)+len(n.IDs) == 0 && !hasName)
 }

@@ -74,6 +74,8 @@ type Link struct {
 	Status  string    // LinkUp, LinkDown or ""
 	reached time.Time // when it last began to receive data
 	Dial    Quote     // its last attempt to connect
+	Dialed  string    // the address of that attempt
+	DialLog *Entry    // and its line
 	Syncing Quote     // the last sign of a full resync that hasn't ended
 	Lost    *Entry    // where the link broke
 	Errors  [3]*Entry // the latest ones since, the newest first

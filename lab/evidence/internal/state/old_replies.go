@@ -137,3 +137,9 @@ func (j *joiner) dropOldReplies() {
 	}
 	j.Sources = slices.DeleteFunc(j.Sources, isOld)
 }
+
+// hasFailedSince reports whether a replica has logged an error of its link, which may be nil, again after its reply.
+func (st *State) hasFailedSince(s *Source, e *Entry) bool {
+	at, ok := s.ReplyTime()
+	return ok && e != nil && at.Add(st.zoneMax).Before(e.Last)
+}

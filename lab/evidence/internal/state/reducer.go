@@ -179,7 +179,11 @@ func (r *reducer) readReplication() {
 			about = s.Master
 		}
 		s.follow(about)
-		s.Status, s.Dial, s.Syncing = LinkDown, r.Quote, Quote{}
+		addr := cmp.Or(r.Fields["addr"], s.Dialed)
+		if s.Dialed != "" && s.Dialed != addr {
+			clear(s.Errors[:])
+		}
+		s.Status, s.Dial, s.DialLog, s.Dialed, s.Syncing = LinkDown, r.Quote, r.Entry, addr, Quote{}
 		if o := r.edit(about); r.IsCluster && o.hasNoRole() { // elsewhere a replica may follow a replica
 			o.leave(view.Master)
 		}

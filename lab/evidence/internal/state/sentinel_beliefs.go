@@ -459,6 +459,13 @@ const Unnamed = "?"
 // IsCollected reports whether the sentinel has just told collect of this master.
 func (w *Watch) IsCollected() bool { return w.IsFrom(ReplySource) && w.AddrSource.IsCollected }
 
+// IsLeading reports whether the sentinel's reply says that it is carrying out a failover.
+func (w *Watch) IsLeading() bool {
+	return slices.ContainsFunc(w.AddrSource.Instances, func(in Instance) bool {
+		return in.Master == w.Name && in.HasFlag("failover_in_progress")
+	})
+}
+
 // HasNeverReached reports whether a sentinel considers its master down, and knows no replica. It learns of them only
 // from the master.
 func (w *Watch) HasNeverReached() bool {

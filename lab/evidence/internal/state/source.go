@@ -65,6 +65,7 @@ type Source struct {
 	HasOwnPrompt   bool
 	IsWholeConfig  bool   // the server's parser gets its file
 	Dialed         string // the address at which collect asked, if that may be a tunnel's
+	Prompt         string // the address in its prompt, if that is one that every host has
 	PromptRun      int    // the same for replies in a row at one prompt of a file
 	IsAnnounced    bool   // addr is from a directive
 	Announced      string // the address in its announce directives, even if that is another node's
