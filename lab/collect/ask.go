@@ -44,7 +44,7 @@ func (o Options) ask(ctx context.Context, t target) (*Node, error) {
 
 func (o Options) askOn(ctx context.Context, c *conn, t target) (*Node, error) {
 	c.logIn(o.loginsFor(t))
-	n := &Node{Addr: t.addr, dialed: c.addr, addrs: []string{t.addr}, target: t, conn: c}
+	n := &Node{Addr: t.addr, dialed: c.addr, skipped: c.skipped, addrs: []string{t.addr}, target: t, conn: c}
 	reply := c.do(infoCommand)[0]
 	if reply.Err() != nil {
 		return nil, c.explainRefusal(reply)

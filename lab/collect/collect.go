@@ -86,6 +86,7 @@ type Node struct {
 	conn          *conn // stays open until Run returns, since a server at maxclients might not accept another
 	first, second sample
 	dialed        string     // Addr, or its announced host name
+	skipped       Missing    // its announced host name, if that gave no answer
 	isHere        bool       // it is shown to run on this machine; checked only if there is a password to protect
 	addrs         []string   // by which others know it
 	transcript    []exchange // between the samples

@@ -24,7 +24,8 @@ const maxReplyBytes = 32 << 20
 
 // conn is a connection to one node. After its first error it does nothing, and all replies are zero.
 type conn struct {
-	addr       string // that was dialed
+	addr       string  // that was dialed
+	skipped    Missing // an announced host name that was dialed in vain before addr
 	socket     net.Conn
 	reader     *bufio.Reader
 	err        error
@@ -48,6 +49,9 @@ func (o Options) connect(ctx context.Context, t target) (*conn, error) {
 				"未询问：它的名称在本机指向回环地址；请在它所在的主机上收集")
 		}
 		if err == nil {
+			if first != nil {
+				c.skipped = Missing{t.dials[0], o.explainError(ctx, first)}
+			}
 			return c, nil
 		}
 		if first == nil || errors.As(first, new(*net.DNSError)) { // that says nothing about the node

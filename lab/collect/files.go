@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -86,13 +87,13 @@ func (r *Result) Files() map[string]string {
 		if len(n.addrs) > 0 {
 			addr = n.addrs[0]
 		}
-		header := strings.Join(append([]string{evidence.CollectedHeader}, n.addrs...), " ")
+		header := strings.Join(append([]string{evidence.CollectedHeader}, n.allAddrs()...), " ")
 		add(addr, ".txt", fmt.Sprintf("%s\n# %s\n%s\n%s", header, r.At.Format(time.RFC3339), evidence.CollectedEndNotice, n.text()))
 	}
 	for _, l := range r.Logs {
 		add(cmp.Or(l.Addr, l.Name), ".log", l.text(r.At))
 	}
-	for _, m := range r.Missing {
+	for _, m := range r.unanswered() {
 		files[MissingFile] += fmt.Sprintf("# %s: %v\n", m.Addr, m.Err)
 	}
 	return files
@@ -101,7 +102,7 @@ func (r *Result) Files() map[string]string {
 // AddTo hands the result to package evidence. That is like reading its Files, but no reply is printed and parsed.
 func (r *Result) AddTo(in *evidence.Input) error {
 	for _, n := range r.Nodes {
-		replies := evidence.Replies{Dialed: n.Addr, Addrs: n.addrs}
+		replies := evidence.Replies{Dialed: n.Addr, Addrs: n.allAddrs()}
 		for _, e := range n.exchanges() {
 			replies.Exchanges = append(replies.Exchanges, evidence.Exchange{Command: e.command, Reply: e.reply})
 		}
@@ -111,7 +112,7 @@ func (r *Result) AddTo(in *evidence.Input) error {
 		replies.SampleErr = n.SampleErr
 		in.AddReplies(replies)
 	}
-	for _, m := range r.Missing {
+	for _, m := range r.unanswered() {
 		in.AddUnanswered(m.Addr, m.Err)
 	}
 	for _, l := range r.Logs {
@@ -121,6 +122,24 @@ func (r *Result) AddTo(in *evidence.Input) error {
 		}
 	}
 	return nil
+}
+
+// unanswered returns the Missing addresses, and the announced host names that led nowhere. Clients may be sent to those.
+func (r *Result) unanswered() []Missing {
+	all := slices.Clone(r.Missing)
+	for _, n := range r.Nodes {
+		if n.skipped.Err != nil {
+			all = append(all, n.skipped)
+		}
+	}
+	return all
+}
+
+func (n *Node) allAddrs() []string {
+	if n.skipped.Err == nil {
+		return n.addrs
+	}
+	return append(slices.Clip(n.addrs), n.skipped.Addr)
 }
 
 // text returns a log with the header that gives its time zone.

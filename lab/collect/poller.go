@@ -199,7 +199,7 @@ func (p *Poller) ask() (*Reply, error) {
 		return nil, replyError{c.explainRefusal(reply)}
 	}
 	info := view.ParseInfo(reply.Text)
-	n := &Node{Addr: t.addr, Role: string(roleIn(info)), dialed: c.addr, target: t}
+	n := &Node{Addr: t.addr, Role: string(roleIn(info)), dialed: c.addr, skipped: c.skipped, target: t}
 	r := &Reply{At: time.Now(), Role: roleIn(info), Info: info, InfoText: reply.Text, node: n}
 	if p.last != nil {
 		n.isHere, n.identity, n.Refused = p.last.node.isHere, p.last.node.identity, slices.Clone(p.last.node.Refused)
