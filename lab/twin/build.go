@@ -210,7 +210,7 @@ func (b *builder) chooseMaster() (*original, error) {
 	}
 	master := b.find(slices.MaxFunc(votes[name], func(x, y string) int { return count(x, votes[name]) - count(y, votes[name]) }))
 	master = cmp.Or(b.find(master.Master), master) // a sentinel's file may be older than a failover
-	if master.IsDown || isSentinel(master) {
+	if master.IsDown || isSentinel(master) || (master.HasReplied && master.Role == view.Replica) {
 		return nil, say.Errorf("the input shows no running master: see redislab explain", "输入显示没有在运行的主节点：请查看 redislab explain")
 	}
 	return master, nil

@@ -93,7 +93,7 @@ func TestASwarmGetsNoAdviceThatItIgnores(t *testing.T) {
     image: bitnami/redis-sentinel:7.4
     environment: {REDIS_MASTER_HOST: db, REDIS_SENTINEL_QUORUM: 1, REDIS_SENTINEL_DOWN_AFTER_MILLISECONDS: 2000}
 `
-	testset.All.Only(t)
+	testset.Release.Only(t)
 	got := ""
 	for _, f := range whatIf(t, load(t, files{"compose.yaml": stack}, twin.Options{})).Failures {
 		for _, cause := range f.Causes {

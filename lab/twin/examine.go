@@ -119,11 +119,7 @@ func (e *examiner) examineToday(t *Twin) (*Report, error) {
 			t.imitate(seen().Seen, field)
 		}
 	}
-	var looks []trial
-	if len(t.original.Claims)+len(t.original.Findings)+len(t.stateLines()) > 0 { // otherwise there is nothing to compare with
-		looks = append(looks, look)
-	}
-	r, err := e.examine(t, Kinds(), looks...)
+	r, err := e.examine(t, Kinds(), look)
 	if errors.Is(err, errNoWrites) && e.playAll([]trial{look}) == nil {
 		return e.withoutWrites(t, seen().Seen, err)
 	}
@@ -137,6 +133,7 @@ func (e *examiner) examineToday(t *Twin) (*Report, error) {
 		differences = append(differences, textf("The twin refused `%s`, which was to give it your state.", "孪生环境拒绝了用来还原现状的 `%s`。", line))
 	}
 	r.conclude(differences)
+	r.doubtHealth(seen().Seen)
 	return r, nil
 }
 
@@ -165,7 +162,8 @@ func (e *examiner) withoutWrites(t *Twin, seen observation, err error) (*Report,
 	return nil, err
 }
 
-// conclude gives the verdict. A twin that differs from its original passes nothing, and a flaw fails whatever the trials show.
+// conclude gives the verdict. A twin that differs from its original passes nothing, and a flaw or a symptom
+// fails whatever the trials show.
 func (r *Report) conclude(differences []evidence.Text) {
 	o := r.Twin.origin
 	r.Differences, r.Flaws, r.Unmodelled, r.Verdict = append([]evidence.Text{}, differences...), o.flaws, o.unmodelled, verdict.Passed
@@ -179,7 +177,8 @@ func (r *Report) conclude(differences []evidence.Text) {
 			r.Failures[i].Verdict = verdict.NotJudged
 		}
 	}
-	if len(o.flaws) > 0 {
+	r.Symptoms = cmp.Or(r.Twin.original, &observation{}).Symptoms
+	if len(o.flaws)+len(r.Symptoms) > 0 {
 		r.Verdict = verdict.Failed
 	} else if len(differences) > 0 {
 		r.Verdict = verdict.NotJudged

@@ -16,7 +16,8 @@ import (
 	"redislab/node/testset"
 )
 
-var evidenceSeeds = flag.Int("evidence-seeds", 12, "how many deployments TestMoreEvidence draws")
+var evidenceSeeds = flag.Int("evidence-seeds", testset.SampleSize(4, 12),
+	"how many deployments TestMoreEvidence draws")
 
 // drawEvidence returns the files that show all nodes of a random deployment, and more files about the same nodes.
 func drawEvidence(random *rand.Rand) (base, more files) {

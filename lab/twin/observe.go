@@ -26,6 +26,7 @@ import (
 type observation struct {
 	Claims   map[claim]string
 	Findings []evidence.Finding
+	Symptoms []evidence.Text // that show it to be broken
 	doubts   []evidence.Text
 }
 
@@ -73,10 +74,10 @@ func kindOf(f evidence.Finding) kinds.Kind { return kinds.Kind(f.Kind) }
 
 // harmlessKinds are findings of package evidence that trials judge themselves, or that are about lost data or the application.
 var harmlessKinds = []kinds.Kind{kinds.SharedHost, kinds.FewMasters, kinds.UnprotectedMaster, kinds.FailedNode,
-	kinds.NodeDown, kinds.NoEvidence, kinds.NoKeys, kinds.PartialList, kinds.TooFewReplicas, kinds.Flushed,
+	kinds.NodeDown, kinds.NoEvidence, kinds.NoKeys, kinds.TooFewReplicas, kinds.Flushed,
 	kinds.Fragmentation, kinds.FailedCommands, kinds.LostWrites, kinds.Emptied, kinds.EmptyRestart, kinds.OldSnapshot,
 	kinds.StalePromotion, kinds.RestartedMaster, kinds.RefusedVote, kinds.Backlog, kinds.SlowClient, kinds.ClientDropped,
-	kinds.Trimmed}
+	kinds.Trimmed, kinds.SeveralMasters}
 
 // designKinds are findings that hold with and without a failure. Trials judge them, and they explain none.
 var designKinds = []kinds.Kind{kinds.FewSentinels, kinds.SlowFailover, kinds.NoPersistence, kinds.FileDiffers,
@@ -119,13 +120,14 @@ func (b *builder) observeOriginal() {
 		}
 		return
 	}
+	b.takeHealth()
 	if slices.ContainsFunc(findingsOf(b.report), func(f evidence.Finding) bool { return f.IsWipe }) {
 		b.Warning = textf("%s A master may have restarted without its data: see redislab explain.",
 			"%s有主节点可能在重启时丢了数据：请查看 redislab explain。", say.Text(evidence.WipeWarning()))
 	}
 	for _, f := range lists.Filter(findingsOf(b.report), func(f evidence.Finding) bool { return !isHarmless(f) }) {
 		if f.Steps = nil; b.Anonymize {
-			f = evidence.Finding{Kind: f.Kind, Text: textf("See redislab explain --anonymize.", "请查看 redislab explain --anonymize。")}
+			f = evidence.Finding{Kind: f.Kind, Text: b.explainText(f.Text)}
 		}
 		b.original.Findings = append(b.original.Findings, f)
 	}
@@ -175,6 +177,9 @@ func (r *run) observe(withLogs bool) (o observation, err error) {
 		text := evidence.Text{En: rename(f.Text.En), Zh: rename(f.Text.Zh)}
 		o.Findings = append(o.Findings, evidence.Finding{Kind: f.Kind, Text: text, Fix: f.Fix, Lesson: f.Lesson, Cause: f.Cause,
 			Tense: f.Tense, IsOpen: f.IsOpen})
+	}
+	for _, s := range report.Symptoms {
+		o.Symptoms = append(o.Symptoms, evidence.Text{En: rename(s.Text.En), Zh: rename(s.Text.Zh)})
 	}
 	o.Findings = append(o.Findings, r.denials()...)
 	o.Claims = claimsOf(originalsOf(report), ids, r.Twin.MasterName)
@@ -298,6 +303,8 @@ func (t *Twin) differences(seen observation, hasFailed bool) []evidence.Text {
 			if !hasFailed {
 				texts = append(texts, f.Text)
 			}
+		} else if kindOf(f) == kinds.PartialList {
+			texts = append(texts, f.Text)
 		} else if seen.lacks(f) {
 			texts = append(texts, textf("Only the input shows [%s]: %s", "只有输入里出现 [%s]：%s", f.Kind, say.Text(f.Text)))
 		}

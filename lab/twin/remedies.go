@@ -12,6 +12,7 @@ import (
 
 	"redislab/lab/backend"
 	"redislab/lab/evidence"
+	"redislab/lab/internal/deploy"
 	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 	"redislab/lab/view"
@@ -156,8 +157,9 @@ func keepChanges(t *Twin) []evidence.Text {
 }
 
 func keepDisks(t *Twin) []evidence.Text {
-	return change(t.servers(), func(n *Node) bool { return cmp.Or(n.Settings["disk"], "kept") != "kept" }, func(n *Node) { delete(n.Settings, "disk") },
-		"Give a persistent volume to %s.", "为 %s 提供持久卷。")
+	losesDisk := func(n *Node) bool { return cmp.Or(n.Settings["disk"], "kept") != "kept" }
+	return change(t.servers(), losesDisk, func(n *Node) { delete(n.Settings, "disk") },
+		"%[1]s Give a persistent volume to %[2]s.", "%[1]s为 %[2]s 提供持久卷。", deploy.NewVolumeWarning)
 }
 
 // shortenTimeout leaves half of the allowed outage for the election. Without a limit, it shortens only timeouts that never end.

@@ -23,7 +23,8 @@ type Simulator func(trial func(lab.Backend)) error
 
 // Report says what each single failure does to a twin.
 type Report struct {
-	Verdict     verdict.Verdict    `json:"verdict"` // Failed if there are Flaws, or else NotJudged if there are Differences
+	Verdict     verdict.Verdict    `json:"verdict"`            // Failed with Flaws or Symptoms, or else NotJudged with Differences
+	Symptoms    []evidence.Text    `json:"symptoms,omitempty"` // by which the original is broken before any failure
 	Flaws       []Flaw             `json:"flaws,omitempty"`
 	Unmodelled  []Unmodelled       `json:"unmodelled,omitempty"`
 	Differences []evidence.Text    `json:"differences"`       // between the twin and its original, which could change a verdict

@@ -115,7 +115,7 @@ func (t *Twin) stateLines() []string {
 		} else if s.IsUnlinked {
 			lines = append(lines, "@"+n.ID+" CLIENT KILL TYPE master")
 		}
-		if s.IsUnlinked {
+		if s.IsUnlinked && n.Master != "" {
 			lines = append(lines, "@"+n.Master+" CLIENT KILL TYPE replica")
 		}
 		for _, name := range slices.Sorted(maps.Keys(s.Changed)) {

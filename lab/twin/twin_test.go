@@ -74,6 +74,7 @@ func clusterFiles(masters int, replicaHost func(host int) int) files {
 			nodes += fmt.Sprintf("%040x 10.0.0.%d:7001@17001 slave %040x 0 0 %d connected\n", 1000+i, host, i+1, i+1)
 		}
 	}
+	nodes = strings.Replace(nodes, " master ", " myself,master ", 1)
 	return files{"nodes.txt": nodes, "redis.conf": "cluster-enabled yes\ncluster-node-timeout 3000\n"}
 }
 
@@ -114,7 +115,7 @@ func TestBuild(t *testing.T) {
 		{"a shared file applies in full", files{"nodes.txt": clusterFiles(3, func(h int) int { return h })["nodes.txt"],
 			"redis.conf": "cluster-enabled yes\ncluster-replica-no-failover yes\n"}, twin.Options{}, []string{"nodes cluster-replica-no-failover=yes"}},
 		{"slots without a master", edited(clusterFiles(3, func(int) int { return 0 }), " 0-5460", " 10-5460"), twin.Options{}, []string{"no running master for 10 of the slots"}},
-		{"a master that is down", edited(clusterFiles(3, func(h int) int { return h }), "master -", "master,fail -"), twin.Options{}, []string{"no running master for 5461"}},
+		{"a master that is down", edited(clusterFiles(3, func(h int) int { return h }), " master -", " master,fail -"), twin.Options{}, []string{"no running master for 5461"}},
 		{"too few sentinels", files{"sentinel.conf": monitor}, twin.Options{}, []string{"add the files of the others"}},
 		{"two masters", files{"sentinel.conf": monitor + "sentinel monitor blog 10.0.0.5 6379 1\n"}, twin.Options{}, []string{"--master"}},
 		{"one of two masters", files{"sentinel.conf": monitor + "sentinel monitor blog 10.0.0.5 6379 1\n"}, twin.Options{Master: "blog"}, []string{"watches=blog:", "left out"}},

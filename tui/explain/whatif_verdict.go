@@ -40,6 +40,9 @@ func (p WhatIf) headline(r *twin.Report) string {
 		sentences = append(sentences, p.say("CAN'T START: %s.", "无法启动：%s。", p.list(slices.Compact(slices.Sorted(slices.Values(stopped))))))
 	case len(r.Flaws) > 0:
 		sentences = append(sentences, p.say("The deployment files are flawed.", "部署文件有缺陷。"))
+	case len(r.Symptoms) > 0:
+		sentences = append(sentences, p.say("BROKEN NOW, before any failure: see redislab explain.",
+			"还没有发生故障就已经不正常：请查看 redislab explain。"))
 	case len(r.Differences) > 0:
 		sentences = append(sentences, p.say("Can't tell: the twin differs from your deployment.", "无法判断：孪生环境与你的部署不一致。"))
 	}
@@ -73,6 +76,7 @@ func (p WhatIf) verdict(r *twin.Report) []block {
 	for _, f := range r.Flaws {
 		b.Notes = append(b.Notes, "- "+f.Text.In(p.Lang))
 	}
+	b.Notes = append(b.Notes, p.bullets(r.Symptoms)...)
 	if len(r.Failures) == 0 {
 		return append([]block{b}, p.unchecked(r)...)
 	}

@@ -34,6 +34,13 @@ type Change struct {
 	Count     int
 }
 
+// NewVolumeWarning precedes the steps that give servers other volumes.
+var NewVolumeWarning = say.Text{
+	En: "The new volumes are empty, and a master that starts empty erases its replicas. To keep the keys, `SAVE` on " +
+		"the master first, and copy its data folder to its new volume before it starts.",
+	Zh: "新的卷是空的，而空着启动的主节点会清空它的从节点。要保留这些键，请先在主节点上执行 `SAVE`，并在它启动之前把数据目录复制到新的卷里。",
+}
+
 // edit is a Change in the terms of the user's files.
 type edit struct {
 	steps []say.Text        // whole sentences that name the key and its value, and never a password

@@ -174,6 +174,7 @@ func (d *draft) keepData(c *container) {
 		service[key] = list
 	}
 	file, _ := d.entry("volumes", name, "")
+	d.emptiesVolume = d.emptiesVolume || !c.IsSentinel
 	if m.target == dir {
 		d.tell(file, c.service.Name, "remove the mount at %s", "删除 %s 上的挂载", dir)
 	}

@@ -21,6 +21,8 @@ type draft struct {
 	steps   []step
 	isStuck bool     // the files can't express a part of the change
 	newIPs  []string // that the draft has given out
+
+	emptiesVolume bool // a server gets a new one
 }
 
 // step is what the user does in a file, to some services or to the file itself.
@@ -60,6 +62,9 @@ func (d *draft) finish() (edit, bool) {
 	for file, doc := range d.docs {
 		text, err := yaml.Marshal(doc)
 		e.files[file], d.isStuck = string(text), d.isStuck || err != nil
+	}
+	if d.emptiesVolume {
+		e.steps = append(e.steps, NewVolumeWarning)
 	}
 	for _, s := range d.steps {
 		if s.services == nil {

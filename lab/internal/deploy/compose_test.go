@@ -86,6 +86,11 @@ func TestFlawsAndNeighbors(t *testing.T) {
 		{"loopback bind", watched("--bind 127.0.0.1"), "flaw c: .*bind\ncut b .c\n!cut [ac]"},
 		{"protected replica", watched("--protected-mode yes"), "flaw c: protected\ncut b .c"},
 		{"replica behind NAT", watched("--replicaof 192.168.1.9 7000"), "flaw c: \ncut b .c"},
+		{"sentinel behind NAT", strings.Replace(watched(""), "m a 6379", "m 192.168.1.9 7000", 1),
+			"unmodelled sentinel monitor"},
+		{"master without an announced address", watched("--replica-announce-ip 192.168.1.9 --replica-announce-port 7001, " +
+			"ports: ['7001:6379']"), "unmodelled replica-announce-ip"},
+		{"sentinel in the network", watched(""), "!unmodelled"},
 		{"chain", watched("") + "\n  d: {image: redis, command: --replicaof c 6379 --replica-announce-port 1}", "flaw d: \ncut b .d"},
 		{"monitors a replica", strings.Replace(watched(""), "monitor m a", "monitor m c", 1), "flaw b: .*names c, which starts as a replica"},
 		{"unknown address", watched("--replica-announce-ip c.example.com"), "refused.*may not reach"},

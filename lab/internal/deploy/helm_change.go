@@ -61,7 +61,7 @@ func (r *release) edit(c Change) (edit, bool) {
 		more, notes := r.addSentinels(c.Count)
 		changes, remarks = append(changes, more...), notes
 	case KeepData:
-		changes = r.keepData(c.On)
+		first, changes = []say.Text{NewVolumeWarning}, r.keepData(c.On)
 	case SpreadOverHosts:
 		changes = r.spread()
 	case FixFlaw:

@@ -304,6 +304,7 @@ func (p *project) checkProcesses() {
 		c.checkListener()
 		if !p.isBroken {
 			c.checkAnnounced()
+			c.checkGivenAddresses()
 		}
 		c.checkSwarm()
 		c.checkDependencies()

@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 
+	"redislab/lab/say"
+
 	"redislab/lab/internal/lists"
 	"redislab/node/version"
 )
@@ -127,5 +129,46 @@ func (c *container) checkRoute(peer *container, host, port string, portOf func(*
 	}
 	if !peer.follows(c) { // a sentinel has its first master's address from its own file
 		peer.Unreached = lists.AppendNew(peer.Unreached, c.Name)
+	}
+}
+
+// checkGivenAddresses follows a server to the addresses that sentinels will give it for its master: the one that they
+// monitor, and after a failover those that the replicas announce. At the start it may use another route.
+func (c *container) checkGivenAddresses() {
+	for _, sentinel := range c.containers {
+		monitor := sentinel.argsOf("sentinel monitor")
+		if c.IsSentinel || !sentinel.discovers(c) || len(monitor) < 3 || len(sentinel.Watches) != 1 {
+			continue
+		}
+		for _, o := range c.containers {
+			host, port := o.get("replica-announce-ip|slave-announce-ip"), o.get("replica-announce-port|slave-announce-port")
+			if sentinel.follows(o) && o != c {
+				c.checkGivenAddress("sentinel monitor", o, monitor[1], monitor[2])
+			}
+			if !o.IsSentinel && o != c && host != "" && sentinel.discovers(o) {
+				c.checkGivenAddress("replica-announce-ip", o, host, cmp.Or(strings.TrimPrefix(port, "0"), o.port()))
+			}
+		}
+	}
+}
+
+// checkGivenAddress takes the verdict from all failures unless the twin models what happens once c replicates a master
+// at an address. directive is where that address comes from.
+func (c *container) checkGivenAddress(directive string, master *container, host, port string) {
+	found, isViaHost := c.dial(host, port, (*container).port)
+	addr := variableIn(strings.TrimPrefix(host, ipPrefix) + ":" + port)
+	isHiddenByNAT := isViaHost && !master.isOnHost() && !c.isOnHost() && c.seenAs == ""
+	switch {
+	case !slices.Contains(found, master):
+		c.unmodelled(directive, AnyFailure, say.Textf(
+			"Sentinels will point %s at %s, and the files don't show that it reaches %s there.",
+			"哨兵会让 %s 复制 %s，而从这些文件看不出它能由此连上 %s。", c.Name, addr, master.Name))
+	case isHiddenByNAT && c.get("replica-announce-ip|slave-announce-ip") == "":
+		c.unmodelled(directive, AnyFailure, say.Textf(
+			"Sentinels will point %s at the published port %s. The master then lists it under the Docker host's address. "+
+				"If that leads to the master, the sentinels demote the master without any failure. "+
+				"Use addresses of the containers' network, or give each server `replica-announce-ip` and `replica-announce-port`.",
+			"哨兵会让 %s 复制发布的端口 %s，之后主节点会用 Docker 主机的地址列出它。如果这个地址指向主节点自己，即使没有故障，哨兵也会把主节点降级。"+
+				"请使用容器网络内的地址，或为每台服务器设置 `replica-announce-ip` 和 `replica-announce-port`。", c.Name, addr))
 	}
 }
