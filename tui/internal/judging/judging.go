@@ -74,6 +74,8 @@ func (t *Track) HasSettled(now, judgedAt, changedAt time.Time) bool {
 		return lasted > collect.DefaultInterval+2*pollTime
 	case t.kind == evidence.RefusedCommand, t.kind == evidence.NeedsPassword, t.kind == evidence.Suspended:
 		return true
+	case t.kind == evidence.Unexplained, t.kind == evidence.UnexplainedLoss: // a rule may name the cause a moment later
+		return lasted > 2*SettleTime
 	case t.kind == "cluster-down": // a node that has just joined says so for up to five seconds
 		return lasted > 2*SettleTime+pollTime
 	}

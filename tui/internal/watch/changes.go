@@ -51,7 +51,8 @@ type fact struct {
 // differsFrom reports whether a fact must be told again.
 func (f fact) differsFrom(told fact) bool {
 	hasNodeChanged := f.Type == "node" && f.Change != told.Change
-	return hasNodeChanged || f.nodes != told.nodes || f.repeats != told.repeats
+	hasBegun := f.Tense == evidence.Now && told.Tense != evidence.Now
+	return hasNodeChanged || hasBegun || f.Type != told.Type || f.nodes != told.nodes || f.repeats != told.repeats
 }
 
 // Changes returns what is new in a snapshot.
@@ -112,7 +113,8 @@ func (r *Reporter) factsOf(s *Snapshot) (facts []fact) {
 		key := fmt.Sprint("problem ", p.ID)
 		wasTold := slices.ContainsFunc(r.told, func(f fact) bool { return f.key == key })
 		if !p.IsSymptom || wasTold { // a problem that gets a cause hasn't ended
-			facts = append(facts, fact{key: key, nodes: fmt.Sprint(p.Nodes), repeats: p.repeats, Change: c})
+			nodes := fmt.Sprint(slices.Sorted(slices.Values(p.Nodes)))
+			facts = append(facts, fact{key: key, nodes: nodes, repeats: p.repeats, Change: c})
 		}
 	}
 	return facts

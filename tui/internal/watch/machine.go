@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"redislab/lab/collect"
 	"redislab/lab/evidence"
@@ -23,6 +24,29 @@ type machine struct {
 	findsNodes     bool      // each of the user's servers is watched
 	configs        []*evidence.ConfigFile
 	typedPasswords []string
+}
+
+// scanPatience is how long named targets wait for the first scan. With tens of thousands of sockets, it takes many
+// seconds.
+const scanPatience = time.Second
+
+// startScanning waits for the first scan, so that a target on this machine is known as one from its first reply on.
+func (w *Watcher) startScanning() {
+	first := make(chan func(), 1)
+	w.running.Go(func() {
+		scan, err := w.options.Scan()
+		first <- func() { w.takeScan(scan, err) }
+		w.keepScanning()
+	})
+	var impatience <-chan time.Time
+	if !w.machine.findsNodes {
+		impatience = time.After(scanPatience)
+	}
+	select {
+	case take := <-first:
+		take()
+	case <-impatience: // the next scan has the same processes
+	}
 }
 
 func (w *Watcher) keepScanning() {

@@ -126,11 +126,12 @@ func slotsServed(g *group) (c claim) {
 			return me != nil && me.ID == m.ID
 		})
 	}
+	isReached := func(m view.Member) bool { return answers(m) && !slices.Contains(m.Flags, "noaddr") }
 	for _, n := range masters {
 		if me := n.self.Cluster.Me(); me == nil || len(me.Slots) == 0 {
 			continue
 		}
-		if !n.self.Cluster.OK || countSlots(n.self.Cluster, answers) != view.SlotCount {
+		if !n.self.Cluster.OK || countSlots(n.self.Cluster, isReached) != view.SlotCount {
 			return claim{}
 		}
 		c.assertions = append(c.assertions, clusterIsOK(n))

@@ -51,7 +51,7 @@ func (g *group) diagnose(problems []Problem) (others []Problem) {
 
 // saysOnlyDown reports whether a finding says no more about a master than its outage does.
 func saysOnlyDown(p Problem) bool {
-	return slices.Contains([]string{outageKind, "unknown", "loading"}, p.Kind)
+	return slices.Contains([]string{outageKind, "unknown", "loading", evidence.Unexplained}, p.Kind)
 }
 
 func (o *outage) isSubjectOf(p Problem) bool {

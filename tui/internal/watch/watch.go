@@ -130,8 +130,7 @@ func (w *Watcher) post(f func()) {
 func (w *Watcher) run() {
 	defer close(w.snapshots)
 	if w.options.Scan != nil {
-		w.takeScan(w.options.Scan()) // so that a target on this machine is known as one from its first reply on
-		w.running.Go(w.keepScanning)
+		w.startScanning()
 		w.running.Go(w.keepReadingFiles)
 	} else {
 		w.machine.err = errNoScan

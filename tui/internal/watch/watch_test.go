@@ -231,3 +231,21 @@ func TestParseTargets(t *testing.T) {
 		}
 	}
 }
+
+func TestASlowScanDoesNotHoldNamedNodesBack(t *testing.T) {
+	inproc.Simulate(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
+		scanned := make(chan struct{})
+		w := startWatching(t, l, watch.Options{
+			Targets: []collect.Options{{Addr: l.MustNode("node-1").Addr(), Dial: dialerOf(l)}},
+			Scan:    func() (watch.Scan, error) { <-scanned; return watch.Scan{}, nil },
+		})
+		defer w.Close()
+		defer close(scanned)
+		select {
+		case <-w.Snapshots():
+			w.reports("node-1 is a master")
+		case <-time.After(time.Minute):
+			t.Error("no snapshot while the scan runs")
+		}
+	})
+}
