@@ -40,8 +40,8 @@ func (d *sessionDiagnosis) takeGivenUp() (lines []kit.Cmd) {
 	return lines
 }
 
-// Diagnose returns why the lab's nodes don't work or have lost data, the root cause first. It returns nothing while all
-// is well. Call it about once a second, from one goroutine at a time: a cause appears only after several calls. It may
+// Diagnose returns why the lab's nodes don't work or have lost data, the root cause first. Call it about once a second,
+// from one goroutine at a time: a cause appears only after several calls, so only Health gives an all-clear. It may
 // wait half a second for a silent node.
 func (s *Session) Diagnose(ctx context.Context) []diagnosis.Cause {
 	l := s.Lab()
@@ -58,3 +58,6 @@ func (s *Session) Diagnose(ctx context.Context) []diagnosis.Cause {
 	}
 	return causes
 }
+
+// Health returns what the last Diagnose has seen. Call it from the same goroutine.
+func (s *Session) Health() diagnosis.Health { return s.diagnosis.diagnoser.Health() }

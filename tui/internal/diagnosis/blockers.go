@@ -118,6 +118,8 @@ func (k *look) blockerOf(s view.Suspect) Cause {
 	switch {
 	case k.view.Node(s.Node).State == lab.StatePaused:
 		state = say.Textf("%s is frozen", "%s 已被冻结", s.Node)
+	case s.Condition == view.ConditionCutOff && !isCut(k.view, s.Node):
+		state = say.Textf("%s has slow or lossy links", "%s 的链路有延迟或丢包", s.Node)
 	case s.Condition == view.ConditionCutOff:
 		state = say.Textf("%s is cut off", "%s 被网络隔离", s.Node)
 	case s.Condition == view.ConditionSilent:

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"redislab/lab"
+	"redislab/lab/evidence"
 	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/tui/widget"
@@ -91,6 +92,9 @@ const (
 	LostWrites      Kind = "lost-writes"
 	Evictions       Kind = "evictions"
 	AOFTruncated    Kind = "aof-truncated"
+
+	Unexplained     = Kind(evidence.Unexplained)
+	UnexplainedLoss = Kind(evidence.UnexplainedLoss)
 )
 
 var (

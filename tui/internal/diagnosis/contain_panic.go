@@ -21,7 +21,7 @@ func (d *Diagnoser) containPanic(causes *[]Cause) {
 	if reason == nil {
 		return
 	}
-	d.hints = "" // the next call judges again, and doesn't show what was found before
+	d.hints, d.health = "", Health{} // the next call judges again, and doesn't show what was found before
 	what := fmt.Sprintf("%v (%s)", reason, panicPosition())
 	hint := say.Textf("This is a bug in Redis Lab: %s", "这是 Redis Lab 自身的缺陷：%s", what)
 	*causes = append(*causes, Cause{Kind: ownBug, Summary: ownBugSummary, Next: NextStep{Hint: hint}})

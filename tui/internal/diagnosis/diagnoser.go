@@ -39,6 +39,7 @@ type Diagnoser struct {
 	adviser   evidence.LabAdviser
 	passwords map[string]string // by node
 	found     []*finding        // in the order of the last judgement
+	health    Health            // by that judgement
 	signature string            // of the nodes
 	hints     string            // they change when the rules may find something new
 	changedAt time.Time
@@ -91,6 +92,7 @@ func (d *Diagnoser) Diagnose(ctx context.Context, l *lab.Lab, v lab.View, comman
 		k.inform(&d.adviser)
 		d.passwords, d.hints, d.judgedAt = k.passwords, hints, now
 		d.take(found, now, isRepeat)
+		d.health = k.health(found)
 	}
 	causes = d.shown()
 	d.advise(l, causes) // by the newest view, even for a cause that lingers
@@ -107,12 +109,16 @@ func hintsOf(l *lab.Lab, v lab.View, commands int64) string {
 	}
 	for _, load := range v.Loads {
 		hints = append(strconv.AppendInt(hints, int64(load.Failed()+load.Wrong), 10), ' ')
+		hints = strconv.AppendBool(hints, load.Without > 0)
 	}
 	return string(hints)
 }
 
 func (d *Diagnoser) isDue(now time.Time) bool {
 	interval := min(max(d.judgedAt.Sub(d.stirredAt), minInterval), maxInterval)
+	if !d.health.IsWell && len(d.found) == 0 { // a symptom may pass without a trace in the logs
+		interval = min(interval, 2*minInterval)
+	}
 	for _, f := range d.found {
 		if !f.IsShown {
 			return now.After(d.judgedAt)
@@ -133,18 +139,22 @@ func (d *Diagnoser) take(causes []Cause, now time.Time, isRepeat bool) {
 			f.FirstSeenAt, f.IsShown, d.changedAt = now, false, now
 		}
 		// On a fast clock, any state seems to have lasted. So it must be seen twice.
-		hasSettled := now.After(f.FirstSeenAt) && (c.IsLoss || f.HasSettled(now, now, d.changedAt))
+		hasSettled := now.After(f.FirstSeenAt) && (c.isEvent() || f.HasSettled(now, now, d.changedAt))
 		f.Cause, f.IsShown = c, f.IsShown || hasSettled
+		d.losses.isExplained = d.losses.isExplained || (f.IsShown && c.isEvent())
 		d.found = append(d.found, f)
 	}
 	var last *finding // that has stayed
 	for _, f := range missing {
-		if f.IsShown && (f.IsLoss || !f.IsSymptom && isRepeat && f.Linger(now)) {
+		if f.IsShown && (f.isEvent() || !f.IsSymptom && isRepeat && f.Linger(now)) {
 			f.IsSymptom = f.IsSymptom && last != nil && last.IsLoss
 			d.found, last = append(d.found, f), f
 		}
 	}
 }
+
+// isEvent reports whether a cause stays once it is shown. An unexplained loss gives way to its cause.
+func (c Cause) isEvent() bool { return c.IsLoss && c.Kind != UnexplainedLoss }
 
 // identity is the same for as long as a cause with the same node goes on.
 func (c Cause) identity() string {

@@ -91,6 +91,7 @@ var states = map[diagnosis.Kind]func(claim) bool{
 	"client-unreachable": func(c claim) bool {
 		return slices.ContainsFunc(c.Links, func(r rule.Rule) bool { return r.Touches(c.n.id, lab.ClientEnd, rule.Client) })
 	},
+	"unexplained":    func(c claim) bool { return c.hasFailedWrites() || c.some((*nodeTruth).isUnlinked) },
 	"client-misconf": func(c claim) bool { return c.cannotSave(c.n) },
 }
 
@@ -105,6 +106,7 @@ var pastEvents = map[diagnosis.Kind]func(claim) bool{
 	"stale-promotion":  func(c claim) bool { return c.wasEver(c.n.id, (*nodeTruth).isMaster) },
 	"lost-writes":      func(c claim) bool { return c.wasEver(c.n.id, (*nodeTruth).isMaster) },
 	"backlog":          func(c claim) bool { return len(c.events(c.n.id, event.FullSync)) > 0 },
+	"unexplained-loss": func(claim) bool { return true }, // isTrue checks that data is gone
 	"undone-promotion": func(c claim) bool { return c.wasEver(c.n.id, (*nodeTruth).isMaster) && !c.n.isMaster() },
 	"replaced-alive":   claim.wasSuspectedAlive,
 	"manual-timeout": func(c claim) bool {
@@ -142,7 +144,8 @@ var phrases = map[*regexp.Regexp]func(c claim, groups []string) bool{
 		return slices.ContainsFunc(c.moments, func(m *moment) bool { return m.Nodes[g[1]].isMaster() && len(m.Links) > 0 })
 	},
 	regexp.MustCompile(`(node-\d) is cut off`): func(c claim, g []string) bool {
-		return c.moment.Nodes[g[1]].isUp() && len(c.Links) > 0
+		isCut := func(r rule.Rule) bool { return r.Kind == rule.Cut }
+		return c.moment.Nodes[g[1]].isUp() && slices.ContainsFunc(c.Links, isCut)
 	},
 	regexp.MustCompile(`with its master, (node-\d)\. That address refuses`): func(c claim, g []string) bool {
 		master := c.moment.Nodes[g[1]]
@@ -231,7 +234,7 @@ func (r *run) isDataGone(m *moment) bool {
 // troubleWords are the ways in which a summary can say that something is wrong.
 var troubleWords = regexp.MustCompile(`(?i)n't|\b(no|not|nothing|never|only|but|although|without|down|fewer|paused|` +
 	`holds back|refus\w+|lost|fail\w*|timed out|half moved|split brain|disagree|behind|again|erased|replaced|TILT|` +
-	`keeps|answered|more than|full resync|several times|itself|accepts writes|writable|cut short|same offset)\b`)
+	`keeps|missing|answered|more than|full resync|several times|itself|accepts writes|writable|cut short|same offset)\b`)
 
 func (c claim) phrasesHold() bool {
 	if !troubleWords.MatchString(c.Summary.En) {

@@ -1,6 +1,7 @@
 package diagnosis_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -213,9 +214,7 @@ func (e *exam) endOutage(r *run) {
 // countLastingOutage wants a repair for an outage that doesn't end by itself. No repair helps a client that knows only
 // a former master.
 func (e *exam) countLastingOutage(r *run) {
-	m := r.truth.record(r.patient)
-	knowsOneAddress := !m.some((*nodeTruth).isSentinel) && !m.some((*nodeTruth).hasSlots)
-	isLeftBehind := knowsOneAddress && !m.Nodes["node-1"].isMaster() && m.some((*nodeTruth).isMaster)
+	isLeftBehind := r.truth.record(r.patient).isClientLeftBehind()
 	if r.Lab().WriteLoad().Without < offerTime+cureTime-longOutage || isLeftBehind {
 		return
 	}
@@ -370,6 +369,14 @@ func (r *run) wasLosingWrites(m *moment) bool {
 // pastFaults are schedules that once got harmful advice, useless advice or a false finding.
 var pastFaults = []string{
 	`one-to-one | wait 2s | pause node-2 | kill node-1 | restart node-1`,
+	"sentinel down-after-milliseconds=1000 replica-priority=0 | wait 2s | delay node-1 * 1s",
+	"one-to-one appendonly=yes | wait 2s | kill node-1 | wait 8s | pause node-2 | restart node-1",
+	"one-to-one appendonly=yes | wait 2s | kill node-1 | wait 8s | power-off node-1",
+	"sentinel down-after-milliseconds=3000 failover-timeout=10000 | wait 4s | " +
+		"node-1> REPLICAOF {host:node-1} {port:node-1} | wait 2s | isolate sentinel-1",
+	`sentinel save="5 1" down-after-milliseconds=1000 failover-timeout=10000 min-replicas-to-write=1 ` +
+		"min-replicas-max-lag=2 | wait 2s | node-1> CONFIG SET min-replicas-to-write 2 | wait 15s | node-1> BGSAVE | " +
+		"wait 4s | isolate node-1 | wait 2s | node-2> SHUTDOWN NOSAVE | wait 1s | restart node-2",
 	"sentinel min-replicas-to-write=1 min-replicas-max-lag=2 down-after-milliseconds=15000 | wait 2s | isolate node-1",
 	"one-to-one | wait 3s | isolate node-1 | wait 1s | node-1> FLUSHALL",
 	"sentinel down-after-milliseconds=30000 | wait 1s | sentinel-1> SENTINEL FAILOVER mymaster | wait 4s | " +
@@ -420,27 +427,25 @@ func TestExamOfAReaddedReplica(t *testing.T) {
 	})
 }
 
-// knownMisses are the seeds up to 500 that the product fails. A node restarts from an old snapshot that lacks nothing,
-// and that shows as a loss, because another fault has lost writes.
-var knownMisses = []int{202, 211, 282}
+// seedRange returns the flag's seeds, or else the first few.
+func seedRange(t *testing.T, count int) (first, last int) {
+	if _, err := fmt.Sscanf(cmp.Or(*examSeeds, fmt.Sprint("1-", count)), "%d-%d", &first, &last); err != nil {
+		t.Fatalf("-seeds %s: %v", *examSeeds, err)
+	}
+	return first, last
+}
 
 func examSchedules(t *testing.T) (names []string, schedules []schedule) {
 	if *examSchedule != "" {
 		return []string{"schedule"}, []schedule{parseSchedule(*examSchedule)}
 	}
-	firstSeed, lastSeed := 1, testset.SampleSize(12, 500)
+	firstSeed, lastSeed := seedRange(t, testset.SampleSize(6, 500))
 	if *examSeeds == "" {
 		for i, text := range pastFaults {
 			names, schedules = append(names, fmt.Sprint("past-", i+1)), append(schedules, parseSchedule(text))
 		}
-	} else if _, err := fmt.Sscanf(*examSeeds, "%d-%d", &firstSeed, &lastSeed); err != nil {
-		t.Fatalf("-seeds %s: %v", *examSeeds, err)
 	}
 	for seed := firstSeed; seed <= lastSeed; seed++ {
-		if *examSeeds == "" && !*examBasic && slices.Contains(knownMisses, seed) {
-			t.Logf("seed %d is left out as a known miss; -seeds %[1]d-%[1]d plays it", seed)
-			continue
-		}
 		names, schedules = append(names, strconv.Itoa(seed)), append(schedules, drawSchedule(uint64(seed), !*examBasic))
 	}
 	return names, schedules

@@ -194,7 +194,8 @@ func (h *truth) heldWithin(while time.Duration, holds func(*moment) bool) bool {
 
 // events returns a node's events of a kind.
 func (h *truth) events(node, kind string) []lab.Event {
-	return slices.DeleteFunc(h.lab.Events(), func(e lab.Event) bool { return e.Node != node || e.Kind != kind })
+	all := slices.Clone(h.lab.Events()) // the lab's own list
+	return slices.DeleteFunc(all, func(e lab.Event) bool { return e.Node != node || e.Kind != kind })
 }
 
 func (n *nodeTruth) isUp() bool       { return n.State == lab.StateUp }
@@ -316,4 +317,10 @@ func (m *moment) isMissed(n *nodeTruth) bool {
 	return !m.isResponsive(n) || m.Damage[n.id].Disk.Full || m.some(func(o *nodeTruth) bool {
 		return m.isResponsive(o) && m.isImpaired(n, o)
 	})
+}
+
+// isClientLeftBehind reports whether the client knows only the address of a former master.
+func (m *moment) isClientLeftBehind() bool {
+	knowsOneAddress := !m.some((*nodeTruth).isSentinel) && !m.some((*nodeTruth).hasSlots)
+	return knowsOneAddress && !m.Nodes["node-1"].isMaster() && m.some((*nodeTruth).isMaster)
 }

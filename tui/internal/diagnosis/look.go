@@ -71,7 +71,7 @@ func (d *Diagnoser) look(ctx context.Context, l *lab.Lab) *look {
 	transcripts := l.Transcripts(ctx)
 	k := &look{lab: l, view: l.View(ctx), replies: map[string]evidence.Replies{}, losses: &d.losses,
 		passwords: map[string]string{}, promoted: map[string]string{}}
-	in := evidence.Input{IsPractice: true, Today: k.view.At}
+	in := evidence.Input{IsPractice: true, Today: k.view.At, Client: clientOf(k.view)}
 	histories, named := map[string]*nodeHistory{}, namedAddrs(k.view)
 	cutOff := cutOffMasters(l.Events(), k.view)
 	for _, n := range k.view.Nodes {
@@ -133,6 +133,7 @@ func (d *Diagnoser) look(ctx context.Context, l *lab.Lab) *look {
 	}
 	if report, err := in.Explain(); err == nil {
 		k.report, k.findings = report, slices.Concat(report.Findings, report.Unknowns)
+		k.findings = slices.DeleteFunc(k.findings, isSymptom) // a lab knows more causes than the rules do
 	}
 	return k
 }

@@ -128,14 +128,18 @@ func withLogin(n *lab.Node, password string, command []string) string {
 // inform tells the adviser what a look has shown of the nodes.
 func (k *look) inform(adviser *evidence.LabAdviser) {
 	adviser.SeeView(k.view)
-	badDisks := map[string]bool{}
+	badDisks, stopped := map[string]bool{}, map[string]bool{}
 	for _, e := range k.lab.Events() {
+		switch e.Kind {
+		case lab.EventStopped, lab.EventKilled, lab.EventExited, lab.EventDamaged, lab.EventDiskLost, lab.EventPowerOff:
+			stopped[e.Node] = e.Kind == lab.EventStopped
+		}
 		if e.Kind == lab.EventRepaired || e.Kind == lab.EventDamaged && strings.HasSuffix(e.Fields["kind"], "-disk") {
 			badDisks[e.Node] = e.Kind == lab.EventDamaged
 		}
 	}
 	for _, n := range k.view.Nodes {
-		known := evidence.LabNode{Settings: k.settings(n.ID), HasBadDisk: badDisks[n.ID]}
+		known := evidence.LabNode{Settings: k.settings(n.ID), HasBadDisk: badDisks[n.ID], WasStopped: stopped[n.ID]}
 		filesMatter := n.Ended() || known.Settings["appendonly"] == "yes" // it may have ignored a snapshot
 		if node := k.lab.Node(n.ID); node != nil && filesMatter {
 			known.File = configOf(node)

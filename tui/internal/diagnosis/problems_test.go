@@ -55,6 +55,9 @@ var problems = []problem{
 		"sync-timeout node-1", "timed out", true, false},
 	{"wrong master port", "one-to-one", "node-2> REPLICAOF 127.0.0.1 " + freeport.Unused(1),
 		"link-down node-2", "no node of the lab", true, false},
+	{"masters swap addresses", cluster + " ips=own appendonly=yes",
+		"wait 2s | stop node-1 node-2 node-3 node-4 node-5 node-6 | take-ip node-1 node-2 | take-ip node-2 node-1 | " +
+			"restart node-3 node-4 node-5 node-6 | wait 10s", "no-address node-[12]", "noaddr", true, false},
 	{"full memory", "single", "fill-memory node-1", "out-of-memory node-1", "noeviction", true, true},
 	{"full disk", `single save="1 1"`, "fill-disk node-1", "save-failed node-1", "MISCONF", true, false},
 	{"too few replicas", "one-to-one min-replicas-to-write=1", "kill node-2", "node-down node-2", "node-2", true, true},
@@ -145,6 +148,8 @@ var problems = []problem{
 				`for i=1,50 do redis.call('SET',n..':'..i,string.rep('x',9000)) end" 0`, 12),
 		"keys-differ node-2", "evicts keys for its own maxmemory", false, true},
 	{"all cluster nodes move", cluster + " ips=changing appendonly=yes", "new-ip *",
+		`old-address node-\d`, "at the old ones", true, false},
+	{"all cluster nodes move after a crash", cluster + " ips=changing appendonly=yes", "kill node-1 | new-ip *",
 		`old-address node-\d`, "at the old ones", false, false},
 	{"a node loses nodes.conf", cluster, "stop node-1 | wait-failover | " +
 		`echo "cluster-config-file other.conf" >> node-1/redis.conf | restart node-1`,

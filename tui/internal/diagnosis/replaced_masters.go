@@ -27,11 +27,19 @@ func cutOffMasters(events []lab.Event, v lab.View) map[string]bool {
 	return cutOff
 }
 
+// isCut reports whether some link of a node carries nothing at all.
+func isCut(v lab.View, id string) bool {
+	return slices.ContainsFunc(v.Faults, func(f lab.Fault) bool {
+		ends := []string{f.From, f.To}
+		return f.Kind == rule.Cut && (slices.Contains(ends, id) || slices.Contains(ends, rule.AnyNode))
+	})
+}
+
 // noteFaults tells a slow network from a partition, which the events don't do.
 func (h *nodeHistory) noteFaults(v lab.View, id string) {
 	faults := slices.DeleteFunc(slices.Clone(v.Faults), func(f lab.Fault) bool { return f.From != id && f.To != id })
 	if len(faults) > 0 {
-		h.wasOnlySlow = !slices.ContainsFunc(faults, func(f lab.Fault) bool { return f.Kind == rule.Cut })
+		h.wasOnlySlow = !isCut(v, id)
 	}
 }
 

@@ -47,6 +47,7 @@ func (k *look) causes() (all []Cause) {
 	}
 	all = append(k.refusedFiles(), k.withEffects(k.withBlockers(all))...)
 	all = append(all, k.unseen(all)...)
+	all = append(all, k.unexplained(all)...)
 	for i := range all {
 		c := &all[i]
 		n := k.view.Node(cmp.Or(c.Nodes...))
@@ -160,6 +161,8 @@ func (k *look) counts(c Cause, f evidence.Finding) bool {
 	case c.Kind == NodeDown && len(c.Nodes) == 1 && k.promoted[c.Nodes[0]] != "": // its return would cure nothing
 		return false
 	case slices.Contains(ofProcess, c.Kind) && k.view.Node(cmp.Or(c.Nodes...)).Ended():
+		return false
+	case c.Kind == LinkDown && k.view.Node(cmp.Or(c.Nodes...)).State == lab.StatePaused: // its last error may be over
 		return false
 	case c.Kind == ReplicaAuth && c.IsRisk && k.hasMastersPassword(cmp.Or(c.Nodes...)): // no new login shows the cure
 		return false

@@ -1,6 +1,7 @@
 package lesson
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -23,6 +24,7 @@ import (
 // diagnoser is a Session that can say why its nodes don't work.
 type diagnoser interface {
 	Diagnose(context.Context) []diagnosis.Cause
+	Health() diagnosis.Health
 }
 
 // causesModel has the causes of the lab's trouble, the root cause first.
@@ -31,17 +33,18 @@ type causesModel struct {
 	run    *labRun
 
 	found     []diagnosis.Cause
-	since     time.Time // from when the page has been asking without a break; zero if it isn't
+	health    diagnosis.Health
+	isAsking  bool // some part of the screen needs the causes
 	askedAt   time.Time
 	isRunning *atomic.Bool // a reset replaces it, since an old lab may still be asked
 }
 
-type causesMsg []diagnosis.Cause
+type causesMsg struct {
+	found  []diagnosis.Cause
+	health diagnosis.Health
+}
 
-const (
-	minDiagnosisInterval = 750 * time.Millisecond // so that it follows every second view of a busy lab
-	diagnosisSettleTime  = 4 * time.Second        // before that, no cause is no all-clear
-)
+const minDiagnosisInterval = 750 * time.Millisecond // so that it follows every second view of a busy lab
 
 // mayTellCauses reports whether the learner has nothing open that a cause would give away.
 func (m *Model) mayTellCauses() bool { return !m.step.IsAsking() && !m.step.IsOpenChallenge() }
@@ -62,19 +65,17 @@ func (m *Model) diagnose() tea.Cmd {
 		return nil
 	case c.isRunning.Load() || time.Since(c.askedAt) < minDiagnosisInterval:
 		return nil
-	case c.since.IsZero():
-		c.since = time.Now()
 	}
-	ctx, isRunning, wasQuiet := m.run.ctx, c.isRunning, len(c.found) == 0
-	c.askedAt = time.Now()
+	ctx, isRunning, wasQuiet, health := m.run.ctx, c.isRunning, len(c.found) == 0, c.health
+	c.askedAt, c.isAsking = time.Now(), true
 	isRunning.Store(true)
 	return m.run.tagWithSession(func() tea.Msg {
 		defer isRunning.Store(false)
 		found := s.Diagnose(ctx)
-		if wasQuiet && len(found) == 0 {
+		if wasQuiet && len(found) == 0 && s.Health() == health {
 			return nil // each message costs a frame
 		}
-		return causesMsg(found)
+		return causesMsg{found, s.Health()}
 	})
 }
 
@@ -82,7 +83,7 @@ func (c *causesModel) reset() {
 	*c = causesModel{common: c.common, run: c.run, isRunning: new(atomic.Bool)}
 }
 
-func (c *causesModel) forget() { c.found, c.since = nil, time.Time{} }
+func (c *causesModel) forget() { c.found, c.health, c.isAsking = nil, diagnosis.Health{}, false }
 
 // withdrawRepairs leaves the causes without repairs until the next diagnosis, which may find that they cost data.
 func (c *causesModel) withdrawRepairs() {
@@ -94,8 +95,8 @@ func (c *causesModel) withdrawRepairs() {
 }
 
 func (c *causesModel) take(msg causesMsg) {
-	if !c.since.IsZero() {
-		c.found = msg
+	if c.isAsking {
+		c.found, c.health = msg.found, msg.health
 	}
 }
 
@@ -189,10 +190,10 @@ func (c *causesModel) listLines(width int) (lines []string) {
 	switch {
 	case len(lines) > 0:
 		return lines
-	case c.since.IsZero() || time.Since(c.since) < diagnosisSettleTime:
-		return widget.WrapStyled(t.Faint, i18n.CausesPending.In(lang), width)
+	case c.health.IsWell:
+		return widget.WrapStyled(t.Faint, i18n.NoCauses.In(lang), width)
 	}
-	return widget.WrapStyled(t.Faint, i18n.NoCauses.In(lang), width)
+	return widget.WrapStyled(t.Faint, cmp.Or(c.health.Symptom.In(lang), i18n.CausesPending.In(lang)), width)
 }
 
 // nextStepLines draws a repair with its cost, or a hint with the command to look with.
