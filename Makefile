@@ -123,7 +123,7 @@ test: ## run the tests that need only Go, with the lessons in simulated time (PK
 	REDISLAB_TESTS= $(KEEP_PAGES) $(TEST) $(FEWER_PACKAGES) $(TESTED) $(TESTFLAGS)
 
 test-all: ## also the long tests, and those with real Redis, Chromium and Docker
-	REDISLAB_TESTS=all $(GOTESTSUM) '$(TESTED)' $(TESTLIMITS) $(TESTFLAGS)
+	REDISLAB_TESTS=all $(KEEP_PAGES) $(GOTESTSUM) '$(TESTED)' $(TESTLIMITS) $(TESTFLAGS)
 	@$(if $(PKG),,$(MAKE) --no-print-directory -j3 one-address module manifests findings)
 
 test-release: image ## also every seed, every lesson on every backend, make race, and Windows under Wine (hours)

@@ -190,6 +190,7 @@ func TestSuite(t *testing.T) {
 `
 
 func runSharedExample(t *testing.T, block string) {
+	testset.Release.Only(t)
 	runTestFile(t, fmt.Sprintf(sharedExampleFile, block), "TestSuite")
 }
 
@@ -218,6 +219,7 @@ func runClusterExample(t *testing.T, block string) {
 }
 
 func runServiceExample(t *testing.T, block string) {
+	testset.Release.Only(t)
 	registry, _ := startEmptyRegistry(t)
 	image, files := registry+"/my-service", filepath.Dir(compileStatic(t, "build", "./testdata/service"))
 	writeTestFile(t, filepath.Join(files, "Dockerfile"), "FROM scratch\nCOPY program /service\nENTRYPOINT [\"/service\"]\n")

@@ -88,7 +88,7 @@ func TestLessonsOnRealRedis(t *testing.T) {
 // TestPitfalls applies the wrong fixes of the challenges, and makes the mistakes that lessons warn about.
 func TestPitfalls(t *testing.T) {
 	testset.All.Only(t)
-	kit.TestPitfalls(t, simulatedBackend, lessontest.Sample(exercises.All()))
+	kit.TestPitfalls(t, simulatedBackend, testset.Sample(3, lessontest.Sample(exercises.All())))
 }
 
 // A step that asks for a cut must not pass if the link is only a little slower.

@@ -135,7 +135,7 @@ func TestEveryQuestionOfTheRoutesNamesItsAnswers(t *testing.T) {
 // TestPlantedBugsAreFound builds this package's tests with all bugs, and starts that program once for each trial.
 func TestPlantedBugsAreFound(t *testing.T) {
 	tests := planted.Build(t, bugsOf(trialsOf(allClaims())))
-	others := testset.Sample(6, trialsOf(slices.Concat(routeClaims(), chapterClaims())))
+	others := testset.Sample(12, trialsOf(slices.Concat(routeClaims(), chapterClaims())))
 	run := func(t *testing.T, bug string) {
 		t.Parallel()
 		passed, out := tests.Run(t, bug, "-test.timeout", "15m", "-test.v", "-test.run", "^TestOnPlantedNodes$")

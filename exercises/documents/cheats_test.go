@@ -46,7 +46,7 @@ func TestCheatsEarnNoPass(t *testing.T) {
 				saved, attempts = l.checkpoint(), cheatAttempts(ex, l.Lab().Nodes())
 			})
 			first := i % len(attempts) // so that the samples differ
-			for _, a := range testset.Sample(14, slices.Concat(attempts[first:], attempts[:first])) {
+			for _, a := range testset.Sample(28, slices.Concat(attempts[first:], attempts[:first])) {
 				name := fmt.Sprintf("%s/%s: %s", path.Base(ex.ID), ex.Tasks[a.draw].Name, a.name)
 				hasPassed := false
 				inproc.Bubble(t, func(t *testing.T) { hasPassed = newLearner(t, saved.WithTask(uint(a.draw))).cheat(a) })

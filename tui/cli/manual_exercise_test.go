@@ -15,7 +15,7 @@ import (
 // The guide's two transcripts share a folder, and the reader edits a file between them. TestManual can't do that, so
 // their language is shell-session.
 func TestManualTakesExerciseFromRedToGreen(t *testing.T) {
-	testset.NeedPeers(t)
+	testset.Release.Only(t)
 	guide := readManualPage(t, "exercises/README.md").text
 	sessions := strings.NewReplacer("```console", "```", "<!-- console:", "<!--",
 		"<!-- session:", "<!-- console:", "```shell-session", "```console")

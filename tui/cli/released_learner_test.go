@@ -199,7 +199,7 @@ func TestReleasedPracticeContinues(t *testing.T) {
 
 func TestReleasedPracticeSolutionsPass(t *testing.T) {
 	testset.All.Only(t)
-	for _, f := range practiceFolders {
+	for _, f := range testset.Sample(3, practiceFolders) {
 		t.Run(f.name, func(t *testing.T) {
 			practice := f.open(t, "")
 			practice(exitOK, "--check", "failover") // compiles all the learner's files

@@ -44,7 +44,7 @@ func serverCommand(t *testing.T, dir string, args ...string) (*exec.Cmd, *bytes.
 	}
 	cmd := exec.Command(exe, args...)
 	cmd.Dir = dir
-	cmd.Env = append(os.Environ(), "BE_REDISLAB_NODE=1")
+	cmd.Env = append(os.Environ(), "BE_REDISLAB_NODE=1", "GODEBUG=") // make has freed memory stay resident
 	var out bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &out
 	return cmd, &out

@@ -59,8 +59,8 @@ func TestABreakAfterEachLine(t *testing.T) {
 // Real redis-cli assigns the replicas at random. The learner types the document's own lines, which name node-5.
 func TestEachAssignmentOfReplicas(t *testing.T) {
 	testset.All.Only(t)
-	all := [][]int{{0, 1, 2}, {2, 0, 1}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 1, 0}}
-	for _, masters := range all[:testset.SampleSize(2, len(all))] {
+	all := [][]int{{2, 0, 1}, {0, 1, 2}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 1, 0}}
+	for _, masters := range testset.Sample(len(all), all) {
 		t.Run(fmt.Sprint(masters), func(t *testing.T) {
 			wander(t, lessonByID(documents.ResizeID), 1, func(w *wanderer) {
 				route := func() []kit.Cmd {

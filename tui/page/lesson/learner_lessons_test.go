@@ -63,7 +63,7 @@ func TestEveryLessonCanBeFinished(t *testing.T) {
 	for i, h := range learners {
 		lessons := []kit.Exercise{lessonByID(quick[i])}
 		if testset.All.Runs() {
-			lessons = testset.Sample(16, guidedLessons())
+			lessons = testset.Sample(32, guidedLessons())
 		}
 		for _, ex := range lessons {
 			finishLesson(t, ex, h)
@@ -74,7 +74,7 @@ func TestEveryLessonCanBeFinished(t *testing.T) {
 func TestHandsOnLessonsTakeAnyMix(t *testing.T) {
 	lessons, seeds := []kit.Exercise{lessonByID(documents.ReplicasID)}, uint64(1)
 	if testset.All.Runs() {
-		lessons = append(documents.Lessons(), lessonByID(exercises.TourID))
+		lessons = testset.Sample(3, append(documents.Lessons(), lessonByID(exercises.TourID)))
 	}
 	if testset.Release.Runs() {
 		seeds = 8
@@ -91,7 +91,7 @@ func TestHandsOnLessonsTakeAnyMix(t *testing.T) {
 func TestLinesFromOwnClientCount(t *testing.T) {
 	lessons := []kit.Exercise{lessonByID(documents.SingleID)}
 	if testset.All.Runs() {
-		lessons = append(documents.Lessons(), lessonByID(exercises.TourID))
+		lessons = testset.Sample(3, slices.Insert(documents.Lessons(), 0, lessonByID(exercises.TourID)))
 	}
 	for _, ex := range lessons {
 		finishLesson(t, ex, habits{"own", kit.Watch, always(byOwnClient), 2 * time.Second, 100, 30, kit.En})
