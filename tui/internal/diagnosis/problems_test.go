@@ -190,7 +190,7 @@ var problems = []problem{
 		"replica-auth node-5", "masterauth isn't set", false, false},
 	{"a master without power", "one-to-one", "power-off node-1", "master-down node-1", "lost power", true, false},
 	{"the only node follows a stranger", "single", "node-1> REPLICAOF 127.0.0.1 " + freeport.Unused(1),
-		".* node-1", "never reached", true, false},
+		".* node-1", "never got a valid reply", true, false},
 	{"a torn file", "single appendonly=yes", "power-off node-1 torn | power-on node-1",
 		"bad-aof node-1", "append-only", false, false},
 	{"a stopped master", "single", "stop node-1", "master-down node-1", "is stopped", true, false},

@@ -94,7 +94,10 @@ var setupRules = []rule{{
 }, {
 	kind: kinds.NeverReached, tense: Now, effect: StopsWrites, unless: found(kinds.OldAddress),
 	test:  inState(absentMasters),
-	words: say.Text{En: "%s has never reached the master at %s, where nothing listens.", Zh: "%s 从未连上过主节点 %s，那里没有进程在监听。"},
+	words: say.Text{
+		En: "%s never got a valid reply from the master at %s. Nothing listens there.",
+		Zh: "%s 从未收到过主节点 %s 的有效回复。那里没有进程在监听。",
+	},
 	advice: advice{risk: runbook.StartsMaster, lesson: "replication/start-all",
 		text: say.Text{
 			En: "Start the master, or correct the port in `replicaof` and `sentinel monitor` and restart.",
