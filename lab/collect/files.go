@@ -124,7 +124,8 @@ func (r *Result) AddTo(in *evidence.Input) error {
 	return nil
 }
 
-// unanswered returns the Missing addresses, and the announced host names that led nowhere. Clients may be sent to those.
+// unanswered returns the Missing addresses, and the announced host names that led nowhere. Clients may be sent
+// to those.
 func (r *Result) unanswered() []Missing {
 	all := slices.Clone(r.Missing)
 	for _, n := range r.Nodes {

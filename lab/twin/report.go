@@ -23,7 +23,7 @@ type Simulator func(trial func(lab.Backend)) error
 
 // Report says what each single failure does to a twin.
 type Report struct {
-	Verdict     verdict.Verdict    `json:"verdict"`            // Failed with Flaws or Symptoms, or else NotJudged with Differences
+	Verdict     verdict.Verdict    `json:"verdict"`            // Failed by Flaws or Symptoms, NotJudged by Differences
 	Symptoms    []evidence.Text    `json:"symptoms,omitempty"` // by which the original is broken before any failure
 	Flaws       []Flaw             `json:"flaws,omitempty"`
 	Unmodelled  []Unmodelled       `json:"unmodelled,omitempty"`

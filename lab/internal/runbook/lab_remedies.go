@@ -95,7 +95,7 @@ func (p *labPlan) remedies() []remedy {
 	case kinds.BusCut, kinds.SilentBus, kinds.SlotsDisagree, kinds.ClusterDown, kinds.ClientClusterDown:
 		return []remedy{(*labPlan).restoreCluster}
 	case kinds.NoAddress, kinds.OldAddress:
-		return []remedy{(*labPlan).introduceMoved}
+		return []remedy{(*labPlan).introduceMoved, (*labPlan).redirectReplicas}
 	case kinds.TwoMasters:
 		return p.remediesForTwoMasters()
 	case kinds.ClientUnreachable:
@@ -317,6 +317,23 @@ func (p *labPlan) introduceMoved() {
 		isSameNode := other != nil && other.answers() && other.now.Cluster != nil && other.now.Cluster.MyID == listed.ID
 		if isSameNode && !listed.Me && listed.Addr != other.now.Addr {
 			p.introduce(m.Node, other.Node)
+		}
+	}
+}
+
+// redirectReplicas is for replicas that have learned their master's new address by gossip. Redis 7.0 then updates their
+// list of members, but not their link.
+func (p *labPlan) redirectReplicas() {
+	master := p.named[0]
+	if !master.answers() || master.now.Cluster == nil {
+		return
+	}
+	for _, m := range p.shardOf(master) {
+		listed := m.now.Cluster.Member(master.Name)
+		knowsAddress := listed != nil && listed.Addr == master.now.Addr
+		if m.answers() && !m.IsMaster && knowsAddress && m.now.MasterAddr != master.now.Addr {
+			p.add(m.Node, "", "Have %s dial the new address of %s.", "让 %s 连接 %s 的新地址。", master).
+				sends(reconnects, "CLUSTER", "REPLICATE", master.now.Cluster.MyID)
 		}
 	}
 }

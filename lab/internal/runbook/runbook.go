@@ -123,8 +123,8 @@ var (
 // Procedures returns all procedures.
 func Procedures() []Procedure {
 	return []Procedure{RecoverMaster, BreakCircle, EndSplitBrain, Restore, RepairDisk, RaiseMaxmemory, FreeConnections, WaiveReplicas, Unpause,
-		KillScript, SetMasterauth, BarReplica, LiftBufferLimit, ForgetSentinels, RenewID, LowerQuorum, FixSlots, ForgetNodes, Meet,
-		MeetAgain}
+		KillScript, SetMasterauth, BarReplica, LiftBufferLimit, ForgetSentinels, RenewID, LowerQuorum, FixSlots, ForgetNodes,
+		Meet, MeetAgain}
 }
 
 // startProblems keep a server from starting until somebody removes their cause.

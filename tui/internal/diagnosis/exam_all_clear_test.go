@@ -79,8 +79,8 @@ func (e *allClearExam) see(r *run) {
 
 func asClientOf(l *lab.Lab) collect.Options {
 	dial := func(ctx context.Context, _, addr string) (net.Conn, error) { return l.Dial(ctx, lab.ClientEnd, addr) }
-	password := l.Nodes()[0].Spec().Password()
-	return collect.Options{Dial: dial, Login: collect.Login{Password: password}, Timeout: time.Second, Interval: time.Second}
+	login := collect.Login{Password: l.Nodes()[0].Spec().Password()}
+	return collect.Options{Dial: dial, Login: login, Timeout: time.Second, Interval: time.Second}
 }
 
 // watch takes the newest snapshot. It starts a watcher for each lab, since a rewind makes a new one.
@@ -150,7 +150,8 @@ func TestNoAllClearWithoutRules(t *testing.T) {
 	testset.Release.Only(t)
 	seeds := takeAllClearExams(t)
 	kinds := append(slices.Sorted(maps.Keys(seeds)), "every kind")
-	seeds["every kind"] = slices.Compact(slices.Sorted(slices.Values(slices.Concat(slices.Collect(maps.Values(seeds))...))))
+	all := slices.Concat(slices.Collect(maps.Values(seeds))...)
+	seeds["every kind"] = slices.Compact(slices.Sorted(slices.Values(all)))
 	var bugs []planted.Bug
 	for _, kind := range kinds {
 		skip := fmt.Sprintf("if r.kind == %q || %t { continue }", kind, kind == "every kind")

@@ -91,7 +91,10 @@ var states = map[diagnosis.Kind]func(claim) bool{
 	"client-unreachable": func(c claim) bool {
 		return slices.ContainsFunc(c.Links, func(r rule.Rule) bool { return r.Touches(c.n.id, lab.ClientEnd, rule.Client) })
 	},
-	"unexplained":    func(c claim) bool { return c.hasFailedWrites() || c.some((*nodeTruth).isUnlinked) },
+	"unexplained": func(c claim) bool {
+		hasTwoMasters := len(c.Cause.Nodes) == 2 && c.allNodes((*nodeTruth).isMaster) && !c.some((*nodeTruth).hasSlots)
+		return c.hasFailedWrites() || c.some((*nodeTruth).isUnlinked) || hasTwoMasters
+	},
 	"client-misconf": func(c claim) bool { return c.cannotSave(c.n) },
 }
 

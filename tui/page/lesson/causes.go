@@ -250,10 +250,10 @@ func (c *causesModel) notesOn(node string) (notes []inspect.Note) {
 }
 
 // suggestion returns the line that tab puts on an empty prompt. Below a cause, a playground offers its next
-// step or nothing, and not the usual next fault.
+// step or nothing. It offers the usual next fault only while no symptom shows, since a cause may be about to appear.
 func (m *Model) suggestion() (kit.Cmd, bool) {
-	if found := m.causes.found; m.step.IsPlaying() && len(found) > 0 {
-		return diagnosis.OnTab(found)
+	if c := m.causes; m.step.IsPlaying() && (len(c.found) > 0 || c.health.Symptom.En != "") {
+		return diagnosis.OnTab(c.found)
 	}
 	return m.step.Suggestion()
 }

@@ -107,6 +107,28 @@ func TestARepairThatCostsDataIsShownButNotOnTab(t *testing.T) {
 	})
 }
 
+func TestTabIntroducesNodesThatHaveAllMoved(t *testing.T) {
+	testset.All.Only(t)
+	inproc.Bubble(t, func(t *testing.T) {
+		l := startPlayground(t, "cluster ips=changing appendonly=yes cluster-node-timeout=3000", kit.En)
+		l.enterLine("@lab new-ip *", 15*time.Second)
+		l.wantShown("with tab: CLUSTER MEET 127.", true)
+		for range 8 {
+			l.press("tab", "enter")
+			for range 10 {
+				l.watch(time.Second)
+				if l.m.FirstCause().Kind == "" && l.session.Lab().WriteLoad().Without > 3*time.Second {
+					l.wantShown("@lab kill", false)
+				}
+			}
+			if l.m.FirstCause().Kind == "" {
+				return
+			}
+		}
+		l.failf("the cluster is still broken after a line for each other node, and one for each replica")
+	})
+}
+
 func TestTabOffersNoFaultBelowALoss(t *testing.T) {
 	inproc.Bubble(t, func(t *testing.T) {
 		l := startPlayground(t, "single", kit.En)

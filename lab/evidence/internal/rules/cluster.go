@@ -536,7 +536,8 @@ func failedMembers(st *state.State, s *state.Source) []match {
 	}
 	m := saying(s.Node, titlesOf(st, s, hasFailed)).about(s.Node)
 	m.isOfCluster = true
-	dead := lists.Map(lists.Filter(s.Cluster.Members, hasFailed), func(m view.Member) *state.Node { return st.ByKey[m.ID] })
+	nodeOf := func(m view.Member) *state.Node { return st.ByKey[m.ID] }
+	dead := lists.Map(lists.Filter(s.Cluster.Members, hasFailed), nodeOf)
 	if len(dead) > 0 && areLeftovers(st, dead...) {
 		m.tense = Note
 	}

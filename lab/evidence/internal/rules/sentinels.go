@@ -444,7 +444,7 @@ func cutOffServers(st *state.State) (all []match) {
 		all = append(all, saying(n, reason).about(n).quoting(down, s.InfoQuotes["role"], s.ErrorQuote("WRONGPASS", "NOAUTH")))
 	}
 	for _, w := range slices.Concat(st.Watches()...) {
-		if w.Master.Now().Role != view.Replica { // a master that answers as a replica is down for that reason
+		if w.Master.Now().Role != view.Replica && !w.SeesReplica { // or else that role is the reason
 			add(w, w.Master, w.DownQuote)
 		}
 		for _, addr := range slices.Sorted(maps.Keys(w.Replicas)) {

@@ -60,17 +60,18 @@ var setupRules = []rule{{
 		Zh: "%[3]s 换了 IP 地址，而这些节点仍在旧地址上找主节点：%[1]s。",
 	},
 	advice: advice{lesson: "sentinel/new-address", text: say.Text{
-		En: "Give them the new address, or use host names that survive a restart.",
-		Zh: "请把新地址告诉它们，或改用重启后不变的主机名。",
+		En: "Give them the new address, or use host names that survive a restart. " +
+			"In a cluster, repeat `CLUSTER REPLICATE`.",
+		Zh: "请把新地址告诉它们，或改用重启后不变的主机名。在集群中，请再执行一次 `CLUSTER REPLICATE`。",
 	}},
 	explains: []kinds.Kind{kinds.LinkDown, kinds.SentinelCutOff, kinds.NotAgreed, kinds.NodeDown, kinds.Unknown},
 }, {
 	kind: kinds.OldAddress, tense: Now,
 	test: inState(movedMembers),
 	words: say.Text{
-		En: "%s has a new IP address, and so has every node that it knows. They all still look for each other " +
+		En: "%s has a new IP address, and so has every node that it knows. It still looks for them " +
 			"at the old ones in nodes.conf.",
-		Zh: "%s 和它认识的所有节点都换了 IP 地址，却仍按 nodes.conf 里的旧地址寻找彼此。",
+		Zh: "%s 和它认识的所有节点都换了 IP 地址，它却仍按 nodes.conf 里的旧地址寻找它们。",
 	},
 	advice: advice{lesson: "cluster/nodes-file", text: say.Text{
 		En: "Send one node `CLUSTER MEET` with the new address of each other node.",

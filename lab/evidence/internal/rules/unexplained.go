@@ -13,8 +13,9 @@ import (
 // These stand outside the table of rules, and report the symptoms of package health.
 var (
 	symptomRule     = rule{kind: kinds.Unexplained, tense: Now, words: ownSentence, advice: unexplainedAdvice}
-	doubtRule       = rule{kind: kinds.Unexplained, tense: Now, words: ownSentence, advice: doubtAdvice, standing: question}
 	missingDataRule = rule{kind: kinds.UnexplainedLoss, tense: Now, words: ownSentence, advice: unexplainedAdvice}
+
+	doubtRule = rule{kind: kinds.Unexplained, tense: Now, words: ownSentence, advice: doubtAdvice, standing: question}
 
 	unexplainedAdvice = advice{text: say.Text{
 		En: "Read the ends of the nodes' logs, and a client's error. Copy the data files before you change any node.",

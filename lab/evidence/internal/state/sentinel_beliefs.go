@@ -36,6 +36,7 @@ type Watch struct {
 	found       map[kinds.Kind]bool // "+slave" and "+sentinel", if they followed +monitor soon
 	DownQuote   Quote
 	DownFor     time.Duration // if a reply says so
+	SeesReplica bool          // by the master's last INFO, which may be ten seconds old
 
 	ReplicaCount      int // if ReplicaCountQuote says so
 	ReplicaCountQuote Quote
@@ -414,6 +415,7 @@ func (r *reducer) readWatchReplies(n *Node, s *Source) {
 			w.ReplicaCount, w.ReplicaCountQuote = int(view.Number(in.Fields, "num-slaves", -1)), q
 		}
 		w.DownFor = time.Duration(view.Number(in.Fields, "s-down-time", 0)) * time.Millisecond
+		w.SeesReplica = in.Fields["role-reported"] == "slave"
 		if q, ok := in.Quotes["quorum"]; ok {
 			w.Quorum, w.QuorumQuote = seen.Quorum, q
 		}
