@@ -62,7 +62,7 @@ func TestMistakesOfAFirstSetup(t *testing.T) {
 			"loopback-bind", "has `bind 127.0.0.1`"},
 		"bind is wide enough": {files{"m": local(6379, "role:master", "", settings("bind 0.0.0.0")), "r": replicaOf("10.0.0.1")}, "link-down", ""},
 		"a wrong port": {files{"r": replicaOf("127.0.0.1"), "missing.txt": "# 127.0.0.1:6379: cannot connect: connect: connection refused"},
-			"never-reached", "nothing listens"},
+			"never-reached", "Nothing listens"},
 		"masterauth without a password": {files{"r": replicaOf("127.0.0.1"),
 			"m": local(6379, "role:master", "errorstat_ERR:count=%d\ncmdstat_auth:calls=%d,failed_calls=%d", "")}, "link-down", "has no password"},
 		"no auth-pass": {files{"m": local(6379, "role:master", refusals, ""), "s": sentinel("0", "")}, "sentinel-auth", "127.0.0.1:6379"},
