@@ -356,7 +356,7 @@ func downNodes(st *state.State, areCollected bool) []match {
 	return []match{m}
 }
 
-// areLeftovers reports whether dead nodes are only remembered: no watcher has seen them run, and fresh replies show
+// areLeftovers reports whether dead servers are only remembered: no watcher has seen them run, and fresh replies show
 // that the masters have enough replicas without them. That is one each in a cluster, and two elsewhere.
 func areLeftovers(st *state.State, dead ...*state.Node) bool {
 	needed := 2
@@ -365,9 +365,12 @@ func areLeftovers(st *state.State, dead ...*state.Node) bool {
 	}
 	isLinked := func(n *state.Node) bool { return state.HasAsked(n) && n.Reports("master_link_status", state.LinkUp) }
 	lacksReplicas := func(n *state.Node) bool { return len(lists.Filter(n.Replicas, isLinked)) < needed }
-	wasSeen := func(n *state.Node) bool { return n != nil && (st.Observed(n).Role != "" || state.HasAsked(n)) }
+	mayBeNeeded := func(n *state.Node) bool {
+		isServer := st.IsCluster || (n != nil && len(n.Sentinels) > 0) // a mere address may be a sentinel's
+		return !isServer || (n != nil && (st.Observed(n).Role != "" || state.HasAsked(n)))
+	}
 	masters := st.Masters()
-	return len(masters) > 0 && !slices.ContainsFunc(masters, lacksReplicas) && !slices.ContainsFunc(dead, wasSeen)
+	return len(masters) > 0 && !slices.ContainsFunc(masters, lacksReplicas) && !slices.ContainsFunc(dead, mayBeNeeded)
 }
 
 // replicationCircle finds replicas that replicate each other, or a replica of itself. If a master of their data
