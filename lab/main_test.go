@@ -10,5 +10,5 @@ import (
 
 func TestMain(m *testing.M) {
 	testset.OneThread()
-	goleak.VerifyTestMain(m)
+	goleak.VerifyTestMain(testset.AwaitingProbes{M: m})
 }

@@ -25,7 +25,7 @@ func TestMain(m *testing.M) {
 	if err := labtest.SideBySide(); err != nil {
 		panic(err)
 	}
-	goleak.VerifyTestMain(m)
+	goleak.VerifyTestMain(testset.AwaitingProbes{M: m})
 }
 
 func TestConformanceOnLoopback(t *testing.T) {

@@ -20,7 +20,7 @@ func TestMain(m *testing.M) {
 	if err := labtest.SideBySide(); err != nil {
 		panic(err)
 	}
-	goleak.VerifyTestMain(m)
+	goleak.VerifyTestMain(testset.AwaitingProbes{M: m})
 }
 
 // realBackend returns a backend of real redis-server processes. It skips the test as testset.Peer does.

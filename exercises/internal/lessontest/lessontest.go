@@ -29,7 +29,7 @@ func Main(m *testing.M) {
 	if !suite.IsSimulated() { // Docker's client keeps goroutines
 		os.Exit(m.Run())
 	}
-	goleak.VerifyTestMain(m)
+	goleak.VerifyTestMain(testset.AwaitingProbes{M: m})
 }
 
 // Run lets the learner act in each lesson, on the backend that package suite chooses. In simulated time, it also judges

@@ -41,7 +41,7 @@ func TestMain(m *testing.M) {
 	}
 	testset.KeepMemory()
 	os.Setenv(version.Variable, "7.0") // the real server in most comparisons; other tests say --speaks
-	goleak.VerifyTestMain(m)
+	goleak.VerifyTestMain(testset.AwaitingProbes{M: m})
 }
 
 // testTimeout bounds every wait of the tests in this package; it is reached only by failures.
