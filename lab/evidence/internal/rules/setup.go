@@ -94,7 +94,7 @@ var setupRules = []rule{{
 	explains: explainedBySetup,
 }, {
 	kind: kinds.NeverReached, tense: Now, effect: StopsWrites, unless: found(kinds.OldAddress),
-	test:  inState(absentMasters),
+	test: inState(absentMasters),
 	words: say.Text{
 		En: "%s never got a valid reply from the master at %s. Nothing listens there.",
 		Zh: "%s 从未收到过主节点 %s 的有效回复。那里没有进程在监听。",
