@@ -161,3 +161,19 @@ func TestADeadReplicaFailsOnlyWhileItIsMissed(t *testing.T) {
 		input["c"] = freshReplies("10.0.0.3:6379", linked)
 	}
 }
+
+func TestAnUnresolvedNameMattersOnlyInRedirects(t *testing.T) {
+	list := cluster("10.0.0.2:7000@17000", "10.0.0.2:7000@17000,db.invalid")
+	for form, want := range map[string]bool{"ip": false, "hostname": true} {
+		r := explain(t, files{
+			"a": freshReplies("10.0.0.1:7000", "INFO\nrole:master",
+				"CONFIG GET cluster-*\n"+reply("cluster-preferred-endpoint-type "+form), "CLUSTER NODES"+list),
+			"b":           evidence.CollectedHeader + " 10.0.0.2:7000 db.invalid:7000\n10.0.0.2:7000> INFO\nrole:master",
+			"missing.txt": "# db.invalid:7000: connection refused",
+		})
+		isAboutName := func(f evidence.Finding) bool { return strings.Contains(f.Text.En, "from here: db.invalid") }
+		if got := slices.ContainsFunc(slices.Concat(r.Findings, r.Unknowns), isAboutName); got != want {
+			t.Errorf("%s: clients are said to be sent to the name: %t, want %t", form, got, want)
+		}
+	}
+}

@@ -330,6 +330,9 @@ func unreachableRedirects(st *state.State) []match {
 	var quotes []state.Quote
 	for _, u := range st.Unanswered {
 		n := st.ByKey[u.Addr]
+		if st.IsUnusedName(u.Addr) {
+			continue
+		}
 		if u.IsUnreached() && n.Now().Reply != nil && !n.IsSentinel && (st.IsCluster || len(n.Sentinels) > 0) {
 			addrs, quotes = append(addrs, u.Addr), append(quotes, u.Quote)
 		}

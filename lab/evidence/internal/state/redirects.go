@@ -43,3 +43,17 @@ func (s *Source) RedirectTo(m view.Member) Redirect {
 	}
 	return r
 }
+
+// IsUnusedName reports whether an address has a host name that a member announces, but that no redirect gives.
+func (st *State) IsUnusedName(addr string) (isAnnounced bool) {
+	for _, s := range st.CurrentSnapshots() {
+		for _, m := range s.Cluster.Members {
+			if s.RedirectTo(m).Addr == addr {
+				return false
+			}
+			_, port := address.Split(m.Addr)
+			isAnnounced = isAnnounced || address.Join(m.HostName, port) == addr
+		}
+	}
+	return isAnnounced
+}
