@@ -111,7 +111,11 @@ func TestKeptClusterStartsWithAStaleBeliefAboutASlot(t *testing.T) {
 		dir := t.TempDir()
 		l := lab.Run(t, topologyOf(t, "cluster:3,0"), inproc.Sim(), lab.Dir(dir))
 		second := l.MustNode("node-2").ClusterID()
-		doAll(t, l, "@node-1 CLUSTER SETSLOT 16383 NODE "+second, "@node-1 CLUSTER SETSLOT 16383 IMPORTING "+second)
+		both := l.MustNode("node-1").Client().TxPipeline() // a PING of node-3 between the two would correct the belief
+		both.Do(t.Context(), "CLUSTER", "SETSLOT", 16383, "NODE", second)
+		both.Do(t.Context(), "CLUSTER", "SETSLOT", 16383, "IMPORTING", second)
+		_, err := both.Exec(t.Context())
+		testkit.Must(t, err)
 		testkit.Must(t, l.Close())
 		l = lab.Run(t, topologyOf(t, "cluster:3,0"), inproc.Sim(), lab.Dir(dir))
 		testkit.Match(t, "notices", keptDataNotices(l), "…node-1 gives slot 16383 to node-2, others to node-3…")
