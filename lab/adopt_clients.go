@@ -154,7 +154,7 @@ func (l *Lab) reportAdoptedClients(t testing.TB) {
 // isFromPracticeEnv reports whether a call comes from Env.CloseAtExit in a practice folder, whose stored files can't be
 // changed. The exercises aim their faults at the name in env.Dialer, so a client with another name would pass unharmed.
 func isFromPracticeEnv(c caller.Call) bool {
-	isShop := slices.ContainsFunc([]string{"shop.", caller.InModule("exercises/practice/shop.")}, c.IsFrom)
+	isShop := c.IsFromPackage("shop") || c.IsFrom(caller.PracticeShop)
 	return isShop && c.IsWithin("labEnv")
 }
 

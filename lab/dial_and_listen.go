@@ -33,7 +33,7 @@ import (
 //		return l.Backend().Dial(ctx, "client", addr)
 //	})
 func (l *Lab) Dialer(end string) func(ctx context.Context, network, addr string) (net.Conn, error) {
-	origin, dial := caller.Find().Beyond(caller.InModule("lab/sweep.(*Case).")).Position(), l.dialer(end)
+	origin, dial := caller.Find().Beyond(caller.SweepCase).Position(), l.dialer(end)
 	return func(ctx context.Context, network, addr string) (net.Conn, error) {
 		return dial(context.WithValue(ctx, originKey{}, origin), network, addr)
 	}

@@ -114,7 +114,7 @@ func (l *Lab) record(f faultlog.Fault, when whenIgnored, err error) error {
 		return err
 	}
 	f.Refusal = err
-	if !l.answersForSlips() || call.IsFrom(caller.InModule("lab/internal/")) {
+	if !l.answersForSlips() || call.IsFromMachinery() {
 		l.faults.log.Add(f, call)
 		return err
 	}

@@ -60,7 +60,7 @@ func (c *clientLoan) noteCaller() {
 		return
 	}
 	call := caller.Find()
-	if !call.IsNested && !call.IsFrom(caller.InModule("lab/internal/")) {
+	if !call.IsNested && !call.IsFromMachinery() {
 		c.isLent.Store(true)
 	}
 }

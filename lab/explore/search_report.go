@@ -277,8 +277,7 @@ func shortenLog(output string) string {
 		return strings.HasPrefix(line, "panic: ") || strings.HasPrefix(line, StandsStill)
 	}); i >= 0 {
 		lines = lines[i:min(len(lines), i+maxOutputLines)]
-		isOurs := func(line string) bool { return strings.HasPrefix(line, caller.InModule("lab/inproc.")) }
-		if end := slices.IndexFunc(lines, isOurs); end > 1 {
+		if end := slices.IndexFunc(lines, caller.InProcess.Has); end > 1 {
 			lines = lines[:end-1]
 		}
 	} else if left := len(lines) - maxOutputLines; left > 0 {

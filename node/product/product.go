@@ -12,7 +12,10 @@ import (
 var Stamp string
 
 // modulePath is not a constant, since an export may have another path than the repository.
-var modulePath = strings.TrimSuffix(reflect.TypeFor[Mark]().PkgPath(), "/node/product")
+func modulePath() string {
+	here := reflect.TypeFor[Mark]().PkgPath()
+	return here[:strings.LastIndex(here, "/node/")]
+}
 
 // Version returns the Stamp. In a program that only go built, it returns what Go knows: a release, or a time and a commit; "devel" if Go knows
 // nothing.
@@ -22,7 +25,7 @@ func Version() string {
 	}
 	if info, ok := debug.ReadBuildInfo(); ok {
 		for _, m := range append(info.Deps, &info.Main) {
-			if m.Path != modulePath {
+			if m.Path != modulePath() {
 				continue
 			}
 			if m.Replace != nil {

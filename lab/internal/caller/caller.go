@@ -31,7 +31,7 @@ func Find() Call {
 	c := Call{callers: callers[:runtime.Callers(2, callers)]}
 	exported := 0
 	for f := range c.frames {
-		if !strings.HasPrefix(f.Function, labPrefix) {
+		if !frontDoor.Has(f.Function) {
 			c.at = f
 			break
 		}
@@ -46,8 +46,6 @@ func Find() Call {
 	}
 	return c
 }
-
-var labPrefix = InModule("lab.")
 
 // frames yields the stack from the inside out.
 func (c Call) frames(yield func(runtime.Frame) bool) {
@@ -72,16 +70,22 @@ func goStatement() runtime.Frame {
 	return runtime.Frame{Function: m[1], File: m[2], Line: line}
 }
 
-// IsFrom reports whether the calling function's name, with its package's path, has a prefix.
-func (c Call) IsFrom(prefix string) bool { return strings.HasPrefix(c.at.Function, prefix) }
+// IsFrom reports whether the calling function belongs to a part of Redis Lab.
+func (c Call) IsFrom(code Code) bool { return code.Has(c.at.Function) }
 
-// Beyond returns the call as if the functions with a prefix were a part of package lab.
-func (c Call) Beyond(prefix string) Call {
+// IsFromPackage reports whether the calling function belongs to the package with an import path.
+func (c Call) IsFromPackage(path string) bool { return strings.HasPrefix(c.at.Function, path+".") }
+
+// IsFromMachinery reports whether one of the lab's internal parts has called back. Their tests count as users.
+func (c Call) IsFromMachinery() bool { return c.IsFrom(machinery) && !c.IsFromUser() }
+
+// Beyond returns the call as if some other code were a part of package lab.
+func (c Call) Beyond(code Code) Call {
 	for f := range c.frames {
-		if !c.IsFrom(prefix) {
+		if !c.IsFrom(code) {
 			break
 		}
-		if !strings.HasPrefix(f.Function, labPrefix) {
+		if !frontDoor.Has(f.Function) {
 			c.at = f
 		}
 	}

@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
-	"strings"
 )
 
 // Use says what a caller does with an error.
@@ -35,11 +34,11 @@ func (c Call) Statement() (at string, use Use) {
 	}
 	// A deferred call comes from the end of its function. After t.Fatal or a panic, it comes from the runtime.
 	deferring := slices.Values([]runtime.Frame{c.at})
-	if c.IsFrom("runtime.") {
+	if c.IsFromPackage("runtime") {
 		deferring = c.frames
 	}
 	for frame := range deferring {
-		if strings.HasPrefix(frame.Function, labPrefix) {
+		if frontDoor.Has(frame.Function) {
 			continue
 		}
 		if line := parseAt(frame).deferOf(c.Method); line > 0 {

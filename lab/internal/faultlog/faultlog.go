@@ -106,7 +106,7 @@ func (l *Log) End() Mark {
 // Add records a fault.
 func (l *Log) Add(f Fault, call caller.Call) {
 	it := &item{Fault: f, call: call}
-	it.isChosen = call.IsFrom(caller.InModule("lab/sweep.")) || call.IsFrom(caller.InModule("lab/explore."))
+	it.isChosen = call.IsFrom(caller.Sweep) || call.IsFrom(caller.Search)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	it.mayBeEmpty = l.isSafetyNet(it)

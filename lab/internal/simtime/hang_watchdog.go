@@ -161,7 +161,7 @@ type goroutine struct {
 func (g goroutine) isRunning() bool {
 	isInFileCall := strings.HasPrefix(g.state, "syscall") && strings.Contains(g.frames, "\nos.")
 	if isInFileCall {
-		return strings.HasPrefix(firstCaller(g.frames), caller.InModule("node/"))
+		return caller.NodeParts.Has(firstCaller(g.frames))
 	}
 	return strings.HasPrefix(g.state, "runn") || strings.HasPrefix(g.state, "GC ") || g.state == "preempted"
 }
@@ -226,7 +226,7 @@ func (w *hangWatchdog) findSpinners() string {
 		time.Sleep(time.Millisecond)
 	}
 	rank := func(name string) int {
-		if labGoroutinePattern.MatchString(latest[name].frames) {
+		if latest[name].isStartedByLab() {
 			return counts[name]
 		}
 		return counts[name] + spinSamples
@@ -239,7 +239,11 @@ func (w *hangWatchdog) findSpinners() string {
 	return text.String() + "Time passes only while every goroutine waits, so a loop that polls or retries must sleep."
 }
 
-var labGoroutinePattern = regexp.MustCompile("created by " + regexp.QuoteMeta(caller.InModule("")) + `(node|lab)[./]`)
+// isStartedByLab reports whether the lab or a node has started the goroutine.
+func (g goroutine) isStartedByLab() bool {
+	_, creator, _ := strings.Cut(g.frames, "created by ")
+	return caller.IsOfLabOrNode(creator)
+}
 
 var bubblePattern = regexp.MustCompile(`synctest bubble \d+`)
 
@@ -315,7 +319,7 @@ func userStackFrames(frames string) string {
 	var own []string
 	for i, call := range framesOutsideStdlib(frames) {
 		if (i == 0 || !strings.Contains(call.function, "/go-redis/")) &&
-			!strings.HasPrefix(call.function, caller.InModule("lab/netfault.")) {
+			!caller.Network.Has(call.function) {
 			own = append(own, call.function+" at "+call.file)
 		}
 	}
