@@ -59,7 +59,7 @@ ARGS ?=
 
 # Where Go code is, and its packages: ./... leaves out folders that begin with a dot.
 CODE = $(wildcard lab node exercises tui docker .ci)
-PACKAGES = ./... ./.ci ./.ci/dist ./.ci/testmodule
+PACKAGES = ./... ./.ci ./.ci/dist ./.ci/repo ./.ci/testmodule
 
 # The packages that the test targets take instead of all: make test PKG=./node/slot. Plain go test works too, but it lacks the flags above,
 # and so compiles everything again.
@@ -72,10 +72,11 @@ RACE_PACKAGES = ./exercises/... ./node/internal/wiretest ./node/host ./node/link
 	./tui/session ./tui/headless ./tui/roster ./tui/web ./tui/internal/savedtest ./tui/internal/assertions
 # The sample leaves out what only computes or plays more of the same on those nodes, such as evidence, twin and most chapters.
 RACE_SAMPLE = $(filter ./node/%,$(RACE_PACKAGES)) ./lab/inproc ./lab ./exercises ./exercises/kit ./tui/session ./tui/roster \
-	$(addprefix ./lab/,clock control miniredis netfault proc) \
-	$(addprefix ./lab/internal/,balancer eventlog forward gateway ledger lifetime load tap traffic)
-# These tests of package lab play many similar scenarios, or only read the sources.
-RACE_SWEEPS = ^Test(SeededScenariosRepeat|PassMustBeEarned|EveryExpectation|ReleasedNames|Boundaries)
+	./lab/clock ./lab/control ./lab/miniredis ./lab/netfault ./lab/proc \
+	./lab/internal/balancer ./lab/internal/eventlog ./lab/internal/forward ./lab/internal/gateway ./lab/internal/ledger \
+	./lab/internal/lifetime ./lab/internal/load ./lab/internal/tap ./lab/internal/traffic
+# These tests of package lab play many similar scenarios.
+RACE_SWEEPS = ^Test(SeededScenariosRepeat|PassMustBeEarned|EveryExpectation)
 
 .PHONY: help lab practice containers test test-all test-release one-address findings picture screens lint check manifests race race-sample bench compat lives explore fuzz mutants program build image systems dist module export test-module release
 .DEFAULT_GOAL := help

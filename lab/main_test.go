@@ -1,12 +1,15 @@
 package lab_test
 
 import (
+	"flag"
 	"testing"
 
 	"go.uber.org/goleak"
 
 	"redislab/node/testset"
 )
+
+var rewriteDocs = flag.Bool("rewrite", false, "write the generated files anew")
 
 func TestMain(m *testing.M) {
 	testset.OneThread()

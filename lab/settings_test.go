@@ -143,6 +143,6 @@ func TestManualListsTheDirectives(t *testing.T) {
 		}
 	}
 	if got, err := os.ReadFile("backend/directives.txt"); string(got) != want {
-		t.Errorf("backend/directives.txt is out of date (%v): go test ./lab -run TestManual -rewrite", err)
+		t.Errorf("backend/directives.txt is out of date (%v): make generate", err)
 	}
 }

@@ -1,4 +1,4 @@
-package lab_test
+package repo
 
 import (
 	"go/ast"
@@ -22,7 +22,7 @@ type eventKindDecl struct {
 // Each kind of event has a constant, each constant is used, and the comment on its line names the fields that the event carries.
 func TestEventKindsAreDeclaredOnce(t *testing.T) {
 	kinds := map[string]*eventKindDecl{} // by the constant's name, as other packages write it
-	for _, file := range []string{"view/event.go", "../node/event/event.go"} {
+	for _, file := range []string{"lab/view/event.go", "node/event/event.go"} {
 		readEventKinds(t, file, kinds)
 	}
 	if len(kinds) < 25 {
@@ -56,7 +56,7 @@ func TestEventKindsAreDeclaredOnce(t *testing.T) {
 
 func readEventKinds(t *testing.T, file string, kinds map[string]*eventKindDecl) {
 	t.Helper()
-	f, err := parser.ParseFile(token.NewFileSet(), file, nil, parser.ParseComments)
+	f, err := parser.ParseFile(token.NewFileSet(), fromTop(file), nil, parser.ParseComments)
 	if err != nil {
 		t.Fatal(err)
 	}

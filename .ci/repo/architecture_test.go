@@ -1,4 +1,4 @@
-package lab_test
+package repo
 
 import (
 	"io/fs"
@@ -10,7 +10,7 @@ import (
 )
 
 func TestManualArchitectureNamesRealCode(t *testing.T) {
-	root := os.DirFS("..")
+	root := os.DirFS(top)
 	page, err := fs.ReadFile(root, ".github/ARCHITECTURE.md")
 	if err != nil {
 		t.Fatal(err)
@@ -33,14 +33,13 @@ func TestManualArchitectureNamesRealCode(t *testing.T) {
 	}
 }
 
-// Package node has this test for itself.
 func TestDocsListEverySubpackage(t *testing.T) {
-	labInternals, err := os.ReadFile("internal/README.md")
+	labInternals, err := os.ReadFile(fromTop("lab/internal/README.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, top := range []string{"docker", "exercises", "lab", "tui"} {
-		folder := os.DirFS("../" + top)
+	for _, topFolder := range []string{"docker", "exercises", "lab", "node", "tui"} {
+		folder := os.DirFS(fromTop(topFolder))
 		doc, err := fs.ReadFile(folder, "doc.go")
 		if err != nil {
 			t.Fatal(err)
@@ -53,11 +52,11 @@ func TestDocsListEverySubpackage(t *testing.T) {
 			if dir := path.Dir(name); path.Ext(name) == ".go" && !seen[dir] {
 				seen[dir] = true
 				page, list, entry := "doc.go", doc, "//\t"+dir+" "
-				if top == "lab" && strings.Contains(dir, "internal/") { // go doc ./lab is for users
-					page, list, entry = "internal/README.md", labInternals, "| `"+dir+"` |"
+				if topFolder == "lab" && strings.Contains(dir, "internal/") { // go doc ./lab is for users
+					page, list, entry = "lab/internal/README.md", labInternals, "| `"+dir+"` |"
 				}
 				if !strings.Contains(string(list), entry) {
-					t.Errorf("%s/%s does not list %s, want a line for every sub-package", top, page, dir)
+					t.Errorf("%s/%s does not list %s, want a line for every sub-package", topFolder, page, dir)
 				}
 			}
 			return err

@@ -1,4 +1,4 @@
-package lab_test
+package repo
 
 import (
 	"fmt"
@@ -18,14 +18,14 @@ import (
 
 // The class server speaks SSH through x/crypto. Older releases have CVE-2026-56854, CVE-2026-56855 and CVE-2026-78662.
 func TestCryptoHasItsSecurityFixes(t *testing.T) {
-	if got, want := requiredVersion(t, "../go.mod", "golang.org/x/crypto"), []int{0, 62, 0}; slices.Compare(got, want) < 0 {
+	if got, want := requiredVersion(t, "go.mod", "golang.org/x/crypto"), []int{0, 62, 0}; slices.Compare(got, want) < 0 {
 		t.Errorf("go.mod requires x/crypto %v, want at least %v", got, want)
 	}
 }
 
 // Adding the lab must not raise the version of go-redis in somebody's module.
 func TestHarnessAllowsOldGoRedis(t *testing.T) {
-	if got, want := requiredVersion(t, "../.ci/harness/go.mod.txt", goRedisModule), []int{9, 7, 0}; !slices.Equal(got, want) {
+	if got, want := requiredVersion(t, ".ci/harness/go.mod.txt", goRedisModule), []int{9, 7, 0}; !slices.Equal(got, want) {
 		t.Errorf("the harness requires go-redis %v, want %v", got, want)
 	}
 }
@@ -34,8 +34,8 @@ func TestHarnessAllowsOldGoRedis(t *testing.T) {
 func TestHarnessWithDockerFollowsOurVersions(t *testing.T) {
 	const moby = "github.com/moby/moby/"
 	for _, module := range []string{"github.com/testcontainers/testcontainers-go", moby + "api", moby + "client"} {
-		got := requiredVersion(t, "../.ci/harness/docker/go.mod.txt", module)
-		want := requiredVersion(t, "../go.mod", module)
+		got := requiredVersion(t, ".ci/harness/docker/go.mod.txt", module)
+		want := requiredVersion(t, "go.mod", module)
 		if !slices.Equal(got, want) {
 			t.Errorf(".ci/harness/docker/go.mod.txt requires %s %v, want %v", module, got, want)
 		}
@@ -47,7 +47,7 @@ const goRedisModule = "github.com/redis/go-redis/v9"
 // requiredVersion returns the major, minor and patch version of a module in a go.mod file.
 func requiredVersion(t *testing.T, file, module string) []int {
 	t.Helper()
-	text, err := os.ReadFile(file)
+	text, err := os.ReadFile(fromTop(file))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -75,7 +75,7 @@ func shopFiles() map[string]string {
 // TestUseItFromYourModule runs the README's code blocks about modules as they are written. They get a clone of their own, and
 // a folder stands in for the git server.
 func TestUseItFromYourModule(t *testing.T) {
-	blocks := codeBlocks(t, "README.md", "Use it from your module")
+	blocks := codeBlocks(t, "lab/README.md", "Use it from your module")
 	if len(blocks) != 2 {
 		t.Fatalf("%d code blocks, want a test and the steps", len(blocks))
 	}
@@ -109,7 +109,7 @@ func checkShopStillShips(u *freshCloneUser, shop string) {
 func TestExportRefusesPathsThatGoCantUse(t *testing.T) {
 	testset.Peer(t, "bash")
 	for _, path := range []string{"git.example.com/lab/v1", "git.example.com/aux", "git.example.com/internal/lab"} {
-		out, err := exec.CommandContext(t.Context(), "bash", "../.ci/harness/export", "--module", path, t.TempDir()).
+		out, err := exec.CommandContext(t.Context(), "bash", fromTop(".ci/harness/export"), "--module", path, t.TempDir()).
 			CombinedOutput()
 		if err == nil || !strings.Contains(string(out), path) {
 			t.Errorf("%s: got %v, want a refusal that names the path:\n%s", path, err, out)
@@ -121,12 +121,12 @@ func TestAddItToYourOwnModule(t *testing.T) {
 	testset.Release.Only(t) // each way compiles the module again
 	u := newFreshCloneUser(t)
 	shop := u.newFolder("shop", map[string]string{"failover_test.go": guidesFirstTest(t)})
-	u.wantTestsPass(shop, codeBlocks(t, "TESTS.md", "Add the lab to your own module")[0])
+	u.wantTestsPass(shop, codeBlocks(t, "lab/TESTS.md", "Add the lab to your own module")[0])
 	u.checkLabIn(shop, "redislab")
 }
 
 func guidesFirstTest(t *testing.T) string {
-	return codeBlocks(t, "README.md", "Use it from your module")[0]
+	return codeBlocks(t, "lab/README.md", "Use it from your module")[0]
 }
 
 // teamModule is the path under which the manual releases the lab.
@@ -169,7 +169,7 @@ func TestSearch(t *testing.T) {
 
 func TestReleaseUnderATeamsPath(t *testing.T) {
 	testset.Release.Only(t) // it compiles the module again, also for process time
-	blocks := codeBlocks(t, "TESTS.md", "Share one release between modules")
+	blocks := codeBlocks(t, "lab/TESTS.md", "Share one release between modules")
 	if len(blocks) != 3 {
 		t.Fatalf("%d code blocks, want a release, a local URL, and the steps with that release", len(blocks))
 	}
@@ -198,7 +198,7 @@ func TestReleaseUnderATeamsPath(t *testing.T) {
 // checkLabIn checks the version of go-redis in the module in dir, and the pages of the lab that it has under a path.
 func (u *freshCloneUser) checkLabIn(dir, path string) {
 	got := requiredVersion(u.t, filepath.Join(dir, "go.mod"), goRedisModule)
-	if want := requiredVersion(u.t, "../go.mod", goRedisModule); slices.Compare(got, want) < 0 {
+	if want := requiredVersion(u.t, "go.mod", goRedisModule); slices.Compare(got, want) < 0 {
 		u.t.Errorf("the new module has go-redis %v, want at least %v", got, want)
 	}
 	module := u.run(dir, "go list -deps -test ./... >/dev/null; go list -m -f '{{.Dir}}' "+path)
@@ -218,8 +218,8 @@ func followGuide(t *testing.T, u *freshCloneUser, shop string) {
 			t.Fatal(err)
 		}
 	}
-	sweep := codeBlocks(t, "README.md", "Try a fault at every command")
-	save("cluster_test.go", codeBlocks(t, "README.md", "Use a cluster")[0])
+	sweep := codeBlocks(t, "lab/README.md", "Try a fault at every command")
+	save("cluster_test.go", codeBlocks(t, "lab/README.md", "Use a cluster")[0])
 	save("sweep_test.go", sweep[0])
 	duration := regexp.MustCompile(`\([\d.]+s\)`)
 	out := duration.ReplaceAllString(u.run(shop, "! go test -run TestRedeem"), "")
@@ -232,7 +232,7 @@ func followGuide(t *testing.T, u *freshCloneUser, shop string) {
 		t.Errorf("want both tests to pass:\n%s", out)
 	}
 	const imports = `package redistest; import ("context"; "log"; "testing"; "redislab/lab"; "redislab/lab/inproc");`
-	save("shared_test.go", imports+strings.Join(codeBlocks(t, "TESTS.md", "Share one lab between tests"), ""))
+	save("shared_test.go", imports+strings.Join(codeBlocks(t, "lab/TESTS.md", "Share one lab between tests"), ""))
 	u.wantTestsPass(shop, "go test -count 2 -run 'TestOrder|TestShop'; rm shared_test.go")
 }
 
@@ -284,14 +284,14 @@ func TestExportWithDocker(t *testing.T) {
 	shop := u.newFolder("shop", map[string]string{
 		"go.mod": "module example.com/shop\n", "redistest/shop_test.go": containerTest,
 	})
-	u.wantTestsPass(shop, codeBlocks(t, "../docker/README.md", "Test a failover in Go")[1])
+	u.wantTestsPass(shop, codeBlocks(t, "docker/README.md", "Test a failover in Go")[1])
 	u.checkLabIn(filepath.Join(shop, "redistest"), "redislab")
 }
 
 func TestReleaseWithDockerUnderATeamsPath(t *testing.T) {
 	u := newUserWithDocker(t)
 	u.useOwnModuleCache()
-	blocks := codeBlocks(t, "TESTS.md", "Share one release between modules")
+	blocks := codeBlocks(t, "lab/TESTS.md", "Share one release between modules")
 	u.run(filepath.Join(u.home, "redislab"), strings.Replace(blocks[0], "make release", "make release WITH=docker", 1))
 	shop := u.newFolder("shop", map[string]string{"shop_test.go": withTeamImports(containerTest)})
 	u.wantTestsPass(shop, blocks[2]+"go test")
@@ -307,7 +307,7 @@ func TestInstallWithGo(t *testing.T) {
 	u := newFreshCloneUser(t)
 	u.env = append(u.env, "GOMODCACHE="+filepath.Join(u.home, "modules"), "GOPATH="+filepath.Join(u.home, "go"), "GOBIN=", "XDG_STATE_HOME="+u.home)
 	u.run(u.home, "git -C server/tools/redislab.git update-ref refs/heads/main HEAD")
-	u.run(t.TempDir(), strings.Join(codeBlocks(t, "../tui/REFERENCE.md", "Install it"), ""))
+	u.run(t.TempDir(), strings.Join(codeBlocks(t, "tui/REFERENCE.md", "Install it"), ""))
 	for _, backend := range []string{"proc", "docker"} {
 		u.run(u.home, "go/bin/redislab run --backend "+backend+" single/first-node")
 	}
@@ -315,7 +315,7 @@ func TestInstallWithGo(t *testing.T) {
 
 // codeBlocks returns the code blocks of a section of a page.
 func codeBlocks(t *testing.T, page, heading string) (blocks []string) {
-	text, err := os.ReadFile(page)
+	text, err := os.ReadFile(fromTop(page))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -340,9 +340,9 @@ func newFreshCloneUser(t *testing.T) *freshCloneUser {
 	}
 	u := &freshCloneUser{t: t, home: t.TempDir(), env: os.Environ()}
 	u.env = slices.DeleteFunc(u.env, func(v string) bool { return strings.HasPrefix(v, "GIT_") }) // a git hook's variables name the developer's repository
-	known := strings.Fields(u.run("..", "go mod download "+goRedisModule+"; go env GOMODCACHE GOPROXY"))
+	known := strings.Fields(u.run(top, "go mod download "+goRedisModule+"; go env GOMODCACHE GOPROXY"))
 	u.env = append(u.env, "WORK="+u.home, "GIT_CONFIG_GLOBAL="+filepath.Join(u.home, "gitconfig"), "GIT_CONFIG_NOSYSTEM=1", "GIT_ALLOW_PROTOCOL=file:https")
-	u.run("..", `
+	u.run(top, `
 		git config --global user.useConfigOnly true
 		git config --global "url.file://$WORK/server/.insteadOf" https://git.example.com/
 		git init -q --bare "$WORK/server/tools/redislab.git"

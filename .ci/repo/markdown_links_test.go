@@ -1,4 +1,4 @@
-package lab_test
+package repo
 
 import (
 	"fmt"
@@ -14,7 +14,7 @@ import (
 )
 
 func TestLinksResolve(t *testing.T) {
-	for _, problem := range brokenLinks(t, os.DirFS("..")) {
+	for _, problem := range brokenLinks(t, os.DirFS(top)) {
 		t.Error(problem)
 	}
 }

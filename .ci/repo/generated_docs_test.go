@@ -1,4 +1,4 @@
-package lab_test
+package repo
 
 import (
 	"cmp"
@@ -23,7 +23,7 @@ import (
 	"redislab/node/version"
 )
 
-// go test ./lab -run TestManual -rewrite
+// make generate
 var rewriteDocs = flag.Bool("rewrite", false, "write the generated parts of the manual anew")
 
 // generatedSection is a generated part of a page, between two marks.
@@ -36,10 +36,10 @@ func TestManual(t *testing.T) {
 		served[name] = false
 	}
 	parts := []generatedSection{
-		{"../node/README.md", "commands", commandTable(served)},
-		{"../node/README.md", "added", addedCommandsTable(served)},
-		{"../node/README.md", "left out", omittedCommandsTable(t, served)},
-		{"../node/README.md", "directives", directiveTable()},
+		{"node/README.md", "commands", commandTable(served)},
+		{"node/README.md", "added", addedCommandsTable(served)},
+		{"node/README.md", "left out", omittedCommandsTable(t, served)},
+		{"node/README.md", "directives", directiveTable()},
 		firstPythonTest(t),
 	}
 	for _, p := range slices.Concat(parts, readmeExamples(t)) {
@@ -51,12 +51,12 @@ func TestManualOfBackends(t *testing.T) {
 	testset.NeedPeers(t)
 	table, err := backendTable(t)
 	testset.Uses(t, "docker", err)
-	generatedSection{"TESTS.md", "backends", table}.check(t)
+	generatedSection{"lab/TESTS.md", "backends", table}.check(t)
 }
 
 func (p generatedSection) check(t *testing.T) {
 	t.Helper()
-	raw, err := os.ReadFile(p.page)
+	raw, err := os.ReadFile(fromTop(p.page))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -69,11 +69,11 @@ func (p generatedSection) check(t *testing.T) {
 		return
 	}
 	if !*rewriteDocs {
-		t.Errorf("%s: the part %q is out of date: REDISLAB_TESTS=all go test ./lab -run TestManual -rewrite\n got: %s\nwant: %s", p.page, p.name, was, p.text)
+		t.Errorf("%s: the part %q is out of date: make generate\n got: %s\nwant: %s", p.page, p.name, was, p.text)
 		return
 	}
 	text = strings.Replace(text, sectionMarker(p.name)+was+sectionMarker("/"+p.name), sectionMarker(p.name)+p.text+sectionMarker("/"+p.name), 1)
-	if err := os.WriteFile(p.page, []byte(text), 0o644); err != nil {
+	if err := os.WriteFile(fromTop(p.page), []byte(text), 0o644); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -81,7 +81,7 @@ func (p generatedSection) check(t *testing.T) {
 // readmeExamples returns the functions of a test file that TESTS.md and EXPLORE.md show, as Markdown.
 func readmeExamples(t *testing.T) (all []generatedSection) {
 	t.Helper()
-	src, err := os.ReadFile("inproc/manual_test.go")
+	src, err := os.ReadFile(fromTop("lab/inproc/manual_test.go"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -95,9 +95,9 @@ func readmeExamples(t *testing.T) (all []generatedSection) {
 		if !ok {
 			continue
 		}
-		page := "TESTS.md"
+		page := "lab/TESTS.md"
 		if slices.Contains([]string{"TestOrdersSurvive", "ordersSurvive", "TestOrdersRecover"}, f.Name.Name) {
-			page = "EXPLORE.md"
+			page = "lab/EXPLORE.md"
 		}
 		if f.Recv == nil {
 			code := src[files.Position(f.Pos()).Offset:files.Position(f.End()).Offset]
@@ -111,11 +111,11 @@ func readmeExamples(t *testing.T) (all []generatedSection) {
 func firstPythonTest(t *testing.T) generatedSection {
 	t.Helper()
 	const name = "first/test_first.py"
-	code, err := os.ReadFile("control/examples/" + name)
+	code, err := os.ReadFile(fromTop("lab/control/examples/" + name))
 	if err != nil {
 		t.Fatal(err)
 	}
-	return generatedSection{"LANGUAGES.md", "example " + name, "```python\n" + string(code) + "```\n"}
+	return generatedSection{"lab/LANGUAGES.md", "example " + name, "```python\n" + string(code) + "```\n"}
 }
 
 func TestManualNamesEveryCommand(t *testing.T) {
@@ -130,7 +130,7 @@ func TestManualNamesEveryCommand(t *testing.T) {
 		}
 		table += fmt.Sprintf("| `%s` | %s | %s|\n", strings.ReplaceAll(c.Usage(), "|", `\|`), c.Help, undo)
 	}
-	generatedSection{"REFERENCE.md", "commands", table}.check(t)
+	generatedSection{"lab/REFERENCE.md", "commands", table}.check(t)
 }
 
 func sectionMarker(name string) string { return "<!-- " + name + " -->\n" }

@@ -1,4 +1,4 @@
-package lab_test
+package repo
 
 import (
 	"go/ast"
@@ -283,7 +283,7 @@ func importName(f *ast.File, imported string) string {
 
 func readModule(t *testing.T) modulePackages {
 	t.Helper()
-	root := ".." // of package lab
+	root := top
 	text, err := os.ReadFile(filepath.Join(root, "go.mod"))
 	first, _, _ := strings.Cut(string(text), "\n")
 	module, named := strings.CutPrefix(first, "module ") // read from go.mod, since the module may be published under another name

@@ -1,4 +1,4 @@
-package lab_test
+package repo
 
 import (
 	"fmt"
@@ -17,19 +17,19 @@ import (
 )
 
 func TestPagesSendOnlyGoReadersToGoDoc(t *testing.T) {
-	for _, problem := range misplacedGoDocs(t, os.DirFS("..")) {
+	for _, problem := range misplacedGoDocs(t, os.DirFS(top)) {
 		t.Error(problem)
 	}
 }
 
 func TestCodeNamesRealPages(t *testing.T) {
-	for _, problem := range brokenPageNames(t, os.DirFS("..")) {
+	for _, problem := range brokenPageNames(t, os.DirFS(top)) {
 		t.Error(problem)
 	}
 }
 
 func TestIndexListsEveryPage(t *testing.T) {
-	root := os.DirFS("..")
+	root := os.DirFS(top)
 	var listed []string
 	for _, page := range []string{"README.md", "lab/INDEX.md"} { // the first lists the guides
 		links, _ := linksAndAnchors(t, root, page)
