@@ -9,24 +9,8 @@ import (
 	"redislab/lab/internal/lists"
 )
 
-// releasedOrder is the order in which earlier releases list their commands. Newer commands follow, and need no place here.
-const releasedOrder = `cut cut-one-way delay delay-one-way drop drop-one-way bandwidth bandwidth-one-way kill stop restart pause resume wipe
-	fill-memory fill-disk slow-disk lose-reply advance repair isolate partition heal write load plan create reshard open-slot move-keys
-	close-slot add-node del-node wait find wait-failover wait-ready wait-recovered settle speed reset help new-ip take-ip dns dataset
-	power-off power-on check-aof rollout endpoint`
-
 // Usage lists the commands with their arguments.
-func Usage() []string {
-	usage := strings.Fields(releasedOrder)
-	for _, c := range Commands() {
-		if i := slices.Index(usage, c.Name); i >= 0 {
-			usage[i] = c.Usage()
-		} else {
-			usage = append(usage, c.Usage())
-		}
-	}
-	return usage
-}
+func Usage() []string { return lists.Map(Commands(), CommandSpec.Usage) }
 
 // help answers "help": with groups and descriptions at a Terminal, and with one usage a line for programs.
 func help(ctx context.Context, _ *Lab) (string, error) {

@@ -53,8 +53,8 @@ func TestCommandsRun(t *testing.T) {
 
 func TestParseCommandErrors(t *testing.T) {
 	for line, want := range map[string]string{
-		"":                       "try cut NODE NODE [CLASS], cut-one-way FROM TO [CLASS], delay NODE NODE DURATION [CLASS]",
-		"explode":                `unknown lab command "explode"; try cut, cut-one-way, delay,`,
+		"":                       "try kill NODE, stop NODE, restart NODE",
+		"explode":                `unknown lab command "explode"; try kill, stop, restart,`,
 		"kill":                   "usage: kill NODE",
 		"cut a":                  "two ends",
 		"isolate":                "usage: isolate NODE [CLASS]",
