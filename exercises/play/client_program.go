@@ -138,41 +138,10 @@ func IsShardFigure(m kit.Measure) bool {
 	return false
 }
 
-// formerLabelsByLoadKind has the labels that earlier releases gave the figures. Scripts know them as keys of run --json.
-var formerLabelsByLoadKind = map[lab.LoadKind]struct {
-	verb                                              string
-	done, wrong, outage, longest, errors, firstErrors kit.Text
-}{
-	lab.LoadWrites: {
-		"write", kit.T("Writes acknowledged", "已确认的写入"), kit.T("Acknowledged, now missing", "已确认却查不到"),
-		kit.T("Cannot write for", "已无法写入"), kit.T("Longest time without writing", "最长无法写入"),
-		kit.T("Write errors", "写入错误"), kit.T("Errors it met", "遇到的错误"),
-	},
-	lab.LoadReads: {
-		"read", kit.T("Reads answered", "已回答的读取"), kit.T("Older than acknowledged", "读到旧值"),
-		kit.T("Cannot read for", "已无法读取"), kit.T("Longest time without reading", "最长无法读取"),
-		kit.T("Read errors", "读取错误"), kit.T("Errors of reads", "读取的错误"),
-	},
-	lab.LoadMessages: {
-		"publish", kit.T("Messages published", "已发布的消息"), kit.T("Published, never arrived", "已发布却没收到"),
-		kit.T("Cannot publish for", "已无法发布"), kit.T("Longest time without publishing", "最长无法发布"),
-		kit.T("Publishing errors", "发布错误"), kit.T("Errors of publishing", "发布的错误"),
-	},
-}
-
-// FiguresForScripts returns a program's figures as integers under keys like "writes.longest_outage_ms", which depend on neither wording nor
-// language. It also returns them with the labels and formats of earlier releases.
-func FiguresForScripts(s lab.LoadStatus, l kit.Lang) map[string]string {
-	old := formerLabelsByLoadKind[s.Kind]
-	figures := map[string]string{
-		old.done.In(l): strconv.Itoa(s.Done), old.wrong.In(l): strconv.Itoa(s.Wrong),
-		old.outage.In(l): kit.Seconds(s.Without), old.longest.In(l): kit.Seconds(s.Longest),
-		old.errors.In(l): formatErrors(s), old.firstErrors.In(l): formatErrors(s),
-	}
-	if len(s.Shards) > 1 {
-		figures[kit.T("All slots: cannot "+old.verb+" for", "全部槽"+old.outage.Zh).In(l)] = kit.Seconds(s.Nothing)
-		figures[kit.T("All slots: longest "+old.verb+" gap", "全部槽"+old.longest.Zh).In(l)] = kit.Seconds(s.LongestNothing)
-	}
+// FiguresForScripts returns a program's figures as integers under keys like "writes.longest_outage_ms", which depend on
+// neither wording nor language.
+func FiguresForScripts(s lab.LoadStatus) map[string]string {
+	figures := map[string]string{}
 	add := func(key string, n any) { figures[string(s.Kind)+"."+key] = fmt.Sprint(n) }
 	add("done", s.Done)
 	add("wrong", s.Wrong)
