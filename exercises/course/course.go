@@ -69,11 +69,6 @@ type Step struct {
 // Name returns the step's name in its lesson.
 func (s Step) Name() string { return s.Lesson.Steps[s.Index].Name }
 
-// Origin returns s.
-//
-// Deprecated: A learner's progress is recorded under the step itself.
-func (s Step) Origin() Step { return s }
-
 // Of returns the course that takes some lessons whole, such as a chapter's. Each lesson is a section, numbered from 1.
 // Playgrounds are left out, because they have no end.
 func Of(lessons ...kit.Exercise) (c Course) {

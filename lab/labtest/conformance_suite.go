@@ -5,9 +5,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"os"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -25,17 +23,6 @@ type Subject struct {
 	Sample bool
 	// OneIn makes a run take only one case in that many, for a slow backend; 0 takes all. Turn selects which cases.
 	OneIn, Turn int
-}
-
-// Share returns a Subject that takes one case in oneIn. The number in the environment variable REDISLAB_SHARE selects which ones. Without
-// a number there, it takes all cases.
-//
-// Deprecated: Run all cases, or set OneIn and Turn, so that every run takes the same ones.
-func (s Subject) Share(oneIn int) Subject {
-	if turn, err := strconv.Atoi(os.Getenv("REDISLAB_SHARE")); err == nil {
-		s.OneIn, s.Turn = oneIn, turn
-	}
-	return s
 }
 
 // testCase is one thing that a backend must do.

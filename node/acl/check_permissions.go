@@ -151,8 +151,3 @@ func (u *User) MaySubscribe(name string, isPattern bool) bool {
 	}
 	return false
 }
-
-// LooksAtKeys reports whether the keys of a Call matter.
-//
-// Deprecated: Use [User.NeedsKeys].
-func (u *User) LooksAtKeys() bool { return u.NeedsKeys() }

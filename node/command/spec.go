@@ -72,9 +72,6 @@ type Spec struct {
 	// ID numbers the commands and sub-commands of a Table from 0. It is an index for slices of length Table.Len.
 	ID int
 
-	// Deprecated: Extra is always false, because COMMAND lists every command that the node serves.
-	Extra bool
-
 	fullName        string // of a sub-command
 	subcommandIndex *specIndex
 }
@@ -147,8 +144,3 @@ const (
 )
 
 var argFlagNames = [...]string{"optional", "multiple", "multiple_token"}
-
-// Rule returns the name by which access rules allow the command.
-//
-// Deprecated: Use [Spec.FullName].
-func (s *Spec) Rule() string { return s.FullName() }

@@ -12,11 +12,6 @@ import (
 	"redislab/node/thread"
 )
 
-// Yield lets other threads run.
-//
-// Deprecated: use thread.Yield.
-func Yield() { thread.Yield() }
-
 // Gate is the execution lock of a node. Enter returns false, without the lock, when the node has ended. HasEagerWaiter reports whether a thread
 // that clients wait for is waiting for the lock; background work should then leave. Wait waits without the lock, on the node's clock, until
 // d is over, stop is closed or the node has ended.

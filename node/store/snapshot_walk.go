@@ -146,13 +146,3 @@ func (ks *Keyspace) beforeWrite(db *DB, n *Entry[Object]) {
 		}
 	}
 }
-
-// Snapshot is the former name of Walk.
-//
-// Deprecated: use Walk. Package persist has the snapshots.
-type Snapshot = Walk
-
-// BeginSnapshot is the former name of BeginWalk.
-//
-// Deprecated: use BeginWalk.
-func (ks *Keyspace) BeginSnapshot(emit func(Saved)) *Snapshot { return ks.BeginWalk(emit) }

@@ -76,36 +76,20 @@ func Say(code Code, args ...any) Phrase {
 	return p
 }
 
-// Words is the wording of one language: a format for each code, and the separators between the parts of a reason.
-//
-// Deprecated: Use Phrase.Text and Reason.Text, which return both languages.
-type Words struct {
-	Formats    map[Code]string
-	Colon, And string // "about: what", "this; that"
-}
-
-// English returns the English wording.
-func English() Words { return wordsIn(bilingual.En, ": ", "; ") }
-
-// Chinese returns the Chinese wording.
-func Chinese() Words { return wordsIn(bilingual.Zh, "：", "；") }
-
-func wordsIn(l bilingual.Lang, colon, and string) Words {
-	w := Words{Formats: make(map[Code]string, len(formatByCode)), Colon: colon, And: and}
-	for code, format := range formatByCode {
-		w.Formats[code] = format.In(l)
-	}
-	return w
-}
+// The separators between the parts of a reason.
+var (
+	colon = bilingual.Text{En: ": ", Zh: "："} // "about: what"
+	and   = bilingual.Text{En: "; ", Zh: "；"} // "this; that"
+)
 
 // Text returns the phrase in both languages.
-func (p Phrase) Text() bilingual.Text { return bilingual.Text{En: p.String(), Zh: p.In(Chinese())} }
+func (p Phrase) Text() bilingual.Text { return bilingual.Text{En: p.String(), Zh: p.in(bilingual.Zh)} }
 
 // Text returns the reason in both languages.
-func (r Reason) Text() bilingual.Text { return bilingual.Text{En: r.String(), Zh: r.In(Chinese())} }
+func (r Reason) Text() bilingual.Text { return bilingual.Text{En: r.String(), Zh: r.in(bilingual.Zh)} }
 
-// In returns the phrase in a language.
-func (p Phrase) In(w Words) string {
+// in returns the phrase in a language.
+func (p Phrase) in(l bilingual.Lang) string {
 	if p.Code == "" {
 		return ""
 	}
@@ -113,31 +97,31 @@ func (p Phrase) In(w Words) string {
 	for i, a := range p.Args {
 		args[i] = a
 	}
-	text := fmt.Sprintf(w.Formats[p.Code], args...)
+	text := fmt.Sprintf(formatByCode[p.Code].In(l), args...)
 	if p.Of != "" {
-		text = p.Of + w.Colon + text
+		text = p.Of + colon.In(l) + text
 	}
 	return text
 }
 
-// In returns the reason in a language.
-func (r Reason) In(w Words) string {
+// in returns the reason in a language.
+func (r Reason) in(l bilingual.Lang) string {
 	if len(r.Parts) == 0 {
 		return ""
 	}
-	text := r.Parts[0].In(w)
+	text := r.Parts[0].in(l)
 	var more []string
 	for _, p := range r.Parts[1:] {
-		more = append(more, p.In(w))
+		more = append(more, p.in(l))
 	}
 	if len(more) > 0 {
-		text += w.Colon + strings.Join(more, w.And)
+		text += colon.In(l) + strings.Join(more, and.In(l))
 	}
 	return text
 }
 
-func (p Phrase) String() string { return p.In(English()) }
-func (r Reason) String() string { return r.In(English()) }
+func (p Phrase) String() string { return p.in(bilingual.En) }
+func (r Reason) String() string { return r.in(bilingual.En) }
 
 // Rename returns the reason with other names for nodes. It calls rename for each word, which must return a word unchanged if it is not a
 // node's name.

@@ -142,23 +142,24 @@ func TestEveryEnumValueHasText(t *testing.T) {
 			t.Errorf("rule %s has %#v, want both languages", name, i18n.FailoverRuleNames[stringValue(t, value)])
 		}
 	}
-	codes, en, zh := declarations(t, "../../node/why/codes.go"), why.English().Formats, why.Chinese().Formats
+	codes := declarations(t, "../../node/why/codes.go")
+	formats := codes["formatByCode"].(*ast.CompositeLit).Elts
 	delete(codes, "formatByCode")
 	for name, value := range codes {
-		code := why.Code(stringValue(t, value))
-		if en[code] == "" || en[code] == zh[code] || strings.Count(zh[code], "%") != strings.Count(en[code], "%") {
-			t.Errorf("%s is %q and %q, want two formats with as many arguments", name, en[code], zh[code])
+		text := why.Say(why.Code(stringValue(t, value))).Text() // each missing argument leaves one %
+		if text.En == "" || text.En == text.Zh || strings.Count(text.Zh, "%") != strings.Count(text.En, "%") {
+			t.Errorf("%s is %q and %q, want two formats with as many arguments", name, text.En, text.Zh)
 		}
 	}
-	if len(codes) < 20 || len(en) != len(codes) {
-		t.Errorf("%d codes and %d formats, want a format for each of at least 20 codes", len(codes), len(en))
+	if len(codes) < 20 || len(formats) != len(codes) {
+		t.Errorf("%d codes and %d formats, want a format for each of at least 20 codes", len(codes), len(formats))
 	}
 }
 
 func TestReasonTextHasBothLanguages(t *testing.T) {
 	reason := why.Reason{Rule: why.RuleNotAgreed, Parts: []why.Phrase{why.Say(why.MasterAnswers)}}
-	if got, want := reason.Text(), bilingualText(why.English().Formats[why.MasterAnswers], why.Chinese().Formats[why.MasterAnswers]); got != want {
-		t.Errorf("Text() = %#v, want %#v", got, want)
+	if got, want := reason.Text(), reason.Parts[0].Text(); got != want || got.Incomplete() || got.En == got.Zh {
+		t.Errorf("Text() = %#v, want %#v, with both languages", got, want)
 	}
 }
 

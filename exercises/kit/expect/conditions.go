@@ -72,3 +72,9 @@ func Takes(reaction Match, least, most time.Duration) kit.Check {
 	c.Begin = MarkTurn
 	return c
 }
+
+// Holds probes a check once and reports whether it passes.
+func Holds(ctx context.Context, r *kit.Run, c kit.Check) bool {
+	_, err := c.Probe(ctx, r)
+	return err == nil
+}

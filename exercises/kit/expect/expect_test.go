@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"testing"
+	"time"
 
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
@@ -160,4 +161,19 @@ func TestWordsOfUnsolvedChecks(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestWipedReplicaResyncsWithoutAnotherKill(t *testing.T) {
+	started, killed := expect.Kind(lab.EventStarted, "node-2"), expect.Kind(lab.EventKilled, "node-1")
+	steps := []kit.Step{{
+		Name:     "s",
+		Do:       expect.StoreSyncs("node-1"),
+		Commands: []kit.Cmd{kit.AtLab("kill node-2"), kit.AtLab("wipe node-2"), kit.AtLab("restart node-2")},
+		Checks: []kit.Check{
+			expect.Resynced("node-1", 1, 0),
+			expect.NoEvent("no kill", "没有杀死", time.Second, time.Second, started, killed),
+		},
+	}}
+	expect.MarkTurns(steps)
+	runStep(t, steps[0])
 }
