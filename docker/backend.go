@@ -32,11 +32,6 @@ type Backend struct {
 // Node returns a backend of our own nodes.
 func Node(ctx context.Context) (*Backend, error) { return Open(ctx) }
 
-// InImage returns a backend of the server in an image, as the option [Image] describes it.
-func InImage(ctx context.Context, name string) (*Backend, error) {
-	return Open(ctx, Image(name))
-}
-
 // Redis returns a backend of a real server. It takes the program that [proc.FindServer] finds, with the libraries that it loads.
 func Redis(ctx context.Context) (*Backend, error) { return Open(ctx, RealRedis()) }
 

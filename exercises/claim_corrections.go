@@ -99,13 +99,3 @@ func Documents() []Document {
 		{kit.T("What they leave out", "它们没有提到的"), 332, 340},
 	}
 }
-
-// Document returns the source document of the claim.
-func (i Item) Document() (Document, bool) {
-	for _, d := range Documents() {
-		if d.First <= i.Number && i.Number <= d.Last {
-			return d, true
-		}
-	}
-	return Document{}, false
-}

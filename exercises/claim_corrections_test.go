@@ -1,6 +1,7 @@
 package exercises_test
 
 import (
+	"slices"
 	"testing"
 
 	"redislab/exercises"
@@ -13,7 +14,8 @@ func TestDoubtfulClaimsHaveCorrections(t *testing.T) {
 		if truth := it.Truth(); doubtful == truth.Incomplete() {
 			t.Errorf("item %d is %s, and its truth is %q", it.Number, it.Verdict, truth.En)
 		}
-		if _, ok := it.Document(); !ok {
+		isSource := func(d exercises.Document) bool { return d.First <= it.Number && it.Number <= d.Last }
+		if !slices.ContainsFunc(exercises.Documents(), isSource) {
 			t.Errorf("item %d comes from no document", it.Number)
 		}
 	}

@@ -113,9 +113,6 @@ func (e Expectation) isAbout(subject expect.Subject) bool {
 // AboutLostWrites reports whether the expectation needs acknowledged writes to be read back.
 func (e Expectation) AboutLostWrites() bool { return e.isAbout(expect.LostWrites) }
 
-// AboutOutage reports whether the expectation is about the outages of a load, see [Lab.Load].
-func (e Expectation) AboutOutage() bool { return e.isAbout(expect.Outage) }
-
 // Expectations returns all expect lines, in the order in which they are judged.
 func (s Scenario) Expectations() (all []Expectation) {
 	for _, t := range s.Lines {

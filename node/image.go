@@ -89,37 +89,6 @@ func (h Held) Image(limit int64) (*Image, error) {
 	return image, n.disk.FillImage(image)
 }
 
-// Copy returns the files that another node needs to continue from this node's state, by file name: the configuration
-// and the data. It changes nothing here, not even the counters of saves, and works on a frozen node too. Clients wait
-// meanwhile, so it refuses data that takes more than the given number of bytes of memory.
-//
-// A node with appendonly or aclfile ignores part of these files. An [Image] has no such limits.
-func (n *Node) Copy(limit int64) (files map[string][]byte, err error) {
-	n.env.Host.Inspect(func() { files, err = Held{n}.files(limit) })
-	return files, err
-}
-
-func (h Held) files(limit int64) (map[string][]byte, error) {
-	image, err := h.Image(limit)
-	if err != nil {
-		return nil, err
-	}
-	set := h.node.env.Directives
-	name := "redis.conf"
-	if set.File() != "" {
-		name = filepath.Base(set.File())
-	}
-	files := map[string][]byte{name: set.Rewrite([]byte(image.Config))} // which adds the users
-	if set.Sentinel() {
-		return files, nil
-	}
-	if len(image.Data) == 0 {
-		return nil, errors.New("the node is loading its data")
-	}
-	files[set.String("dbfilename")] = image.Data
-	return files, nil
-}
-
 // IsLoading reports whether the node is loading its data, so that clients get the error LOADING.
 func (n *Node) IsLoading() (isLoading bool) {
 	n.env.Host.Inspect(func() { isLoading = n.disk.IsLoading() })

@@ -30,13 +30,11 @@ import (
 type (
 	Config      = option.Config
 	Bounds      = option.Bounds
-	Memory      = option.Memory
 	Trouble     = option.Trouble
 	DiskTrouble = option.DiskTrouble
 	Served      = option.Served
 	Crash       = option.Crash
 	Net         = option.Net
-	Clock       = option.Clock
 	Timer       = option.Timer
 	Event       = option.Event
 )
@@ -211,9 +209,6 @@ func (n *Node) Done() <-chan struct{} { return n.env.Host.Done() }
 // Err returns why the node ended, nil for an ordinary end. It is valid once Done is closed.
 func (n *Node) Err() error { return n.env.Host.Err() }
 
-// RunID returns the 40-digit ID that the node got at this start.
-func (n *Node) RunID() string { return n.env.RunID }
-
 // PID returns the ID of the process that the node runs in.
 func (n *Node) PID() int { return os.Getpid() }
 
@@ -256,9 +251,6 @@ func (n *Node) VisitClusterView(visit func(n *cluster.NodeView, count int)) (vie
 	})
 	return view, ok
 }
-
-// Version is the oldest version of Redis that a node can behave as. The directive speaks chooses the version.
-const Version = "7.0.15"
 
 // SentinelArgs puts a command line that begins with "--sentinel file" into the order that redis-server expects, "file
 // --sentinel". It returns other command lines unchanged.

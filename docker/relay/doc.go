@@ -1,9 +1,9 @@
 // Package relay carries connections into and out of a network that this process is not in, such as a network of containers.
 //
-// A program in that network runs [Serve]. [Connect] connects to it and returns a [Way], which can dial addresses in the network from
-// here, and listen there for connections that come from inside.
+// A program in that network runs [Serve]. [Tunnel.Connect] connects to it and returns a [Way], which can dial
+// addresses in the network from here, and listen there for connections that come from inside.
 //
-//	way, err := relay.Connect(ctx, "172.17.0.2:7")
+//	way, err := tunnel.Connect(ctx, "172.17.0.2:7")
 //	node, err := way.Dial(ctx, netip.MustParseAddr("127.0.0.1"), "127.0.1.1:6379") // a server in that network
 //	l, err := way.Listen("127.0.0.1:6379")                                       // accepts connections from that network
 //

@@ -8,33 +8,12 @@ import (
 	"net/netip"
 	"strings"
 	"sync"
-	"time"
 )
 
 // Way leads into the network of a relay. The relay ends when the Way is closed, or when this process ends, however that happens.
 type Way struct {
 	addr          string
 	keepAliveConn net.Conn
-}
-
-// connectRetryInterval is the pause between two attempts to reach a relay that is just starting.
-const connectRetryInterval = 5 * time.Millisecond
-
-// Connect waits until a relay answers at the address, and keeps it running until the Way is closed.
-func Connect(ctx context.Context, addr string) (*Way, error) {
-	pause := time.NewTicker(connectRetryInterval)
-	defer pause.Stop()
-	for {
-		w, err := tryConnect(ctx, addr)
-		if err == nil {
-			return w, nil
-		}
-		select {
-		case <-ctx.Done():
-			return nil, fmt.Errorf("reaching the relay at %s: %w", addr, err)
-		case <-pause.C:
-		}
-	}
 }
 
 // tryConnect makes one attempt to reach a relay.

@@ -25,7 +25,7 @@ func startRelay(t *testing.T) (*Way, <-chan error) {
 	go func() { ended <- Serve(l) }()
 	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
 	defer cancel()
-	w, err := Connect(ctx, l.Addr().String())
+	w, err := tryConnect(ctx, l.Addr().String())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -92,8 +92,8 @@ func (t *Tunnel) openChannel(context.Context) (halfCloser, error) {
 // directDialTimeout is how long a relay that is known to listen may take to answer at its published port.
 const directDialTimeout = 5 * time.Second
 
-// Connect is like the function [Connect]. If shortcut is not empty, it is an address that may lead to the relay without the tunnel, which
-// is faster. Connect tries it once.
+// Connect reaches the relay, and keeps it running until the Way is closed. If shortcut is not empty, it is an address
+// that may lead to the relay without the tunnel, which is faster. Connect tries it once.
 func (t *Tunnel) Connect(ctx context.Context, shortcut string) (*Way, error) {
 	if shortcut != "" {
 		soon, cancel := context.WithTimeout(ctx, directDialTimeout)

@@ -19,7 +19,6 @@ const chapterID = "distribution"
 
 const (
 	node1 = "node-1"
-	node2 = "node-2"
 	node3 = "node-3"
 	node4 = "node-4"
 )

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"redislab/exercises"
+	"redislab/exercises/course"
 	"redislab/exercises/documents"
 	"redislab/exercises/kit"
 	"redislab/exercises/walkthrough"
@@ -15,7 +16,7 @@ func TestRoutesAreShortAndTakeEachLabWhole(t *testing.T) {
 	for i, most := range []struct{ steps, labs int }{{34, 5}, {27, 3}, {22, 3}, {24, 3}, {40, 4}} {
 		route := walkthrough.Routes()[i]
 		steps, labs := 0, 0
-		for at, ok := (walkthrough.Position{}), true; ok; labs++ {
+		for at, ok := (course.Position{}), true; ok; labs++ {
 			leg, lesson := route.Leg(at), route.At(at).Lesson
 			if len(leg) != len(lesson.Steps) {
 				t.Errorf("%s takes %d steps of %s in a row, want all", route.ID, len(leg), lesson.ID)

@@ -30,7 +30,6 @@ type (
 	Document = course.Course // the walkthrough of a source document
 	Section  = course.Section
 	Step     = course.Step
-	Position = course.Position
 	Learner  = course.Learner
 )
 

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"redislab/exercises"
+	"redislab/exercises/course"
 	"redislab/exercises/documents"
 	"redislab/exercises/kit"
 	"redislab/exercises/walkthrough"
@@ -97,7 +98,7 @@ func TestALegCrossesSectionsButNotLessons(t *testing.T) {
 	} {
 		d, _ := walkthrough.Find(c.document)
 		from := slices.IndexFunc(d.Sections, func(s walkthrough.Section) bool { return s.Number == c.from })
-		leg := d.Leg(walkthrough.Position{Section: from})
+		leg := d.Leg(course.Position{Section: from})
 		if to := d.Sections[leg[len(leg)-1].Section].Number; to != c.to || len(leg) != c.steps {
 			t.Errorf("%s from %s: %d steps to %s, want %d to %s", c.document, c.from, len(leg), to, c.steps, c.to)
 		}

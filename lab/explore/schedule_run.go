@@ -110,9 +110,6 @@ func (r *Run) attach(l *lab.Lab) {
 	r.labStartedAt = l.Clock().Now().Add(-r.programStart)
 }
 
-// Played returns a channel that is closed when the job's last fault is repaired.
-func (r *Run) Played() <-chan struct{} { return r.playDone }
-
 func (r *Run) isPlayed() bool {
 	select {
 	case <-r.playDone:

@@ -511,7 +511,7 @@ func startProxy(t *testing.T, f *Fabric) (p *Proxy, inner net.Listener, public s
 	if public, err = f.Reserve("m", 0); err != nil {
 		t.Fatal(err)
 	}
-	if p, err = f.Forward("m", public, inner.Addr().String()); err != nil {
+	if p, err = f.ForwardLosingReplies("m", public, inner.Addr().String(), nil); err != nil {
 		t.Fatal(err)
 	}
 	return p, inner, public

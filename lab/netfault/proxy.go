@@ -26,14 +26,11 @@ type Proxy struct {
 	goroutines     taskGroup
 }
 
-// Forward opens the public address of a node, which itself listens on inner. The Fabric recognizes its own dials, and those of processes
-// by RegisterSource. Everybody else counts as a client.
-func (f *Fabric) Forward(id, public, inner string) (*Proxy, error) {
-	return f.ForwardLosingReplies(id, public, inner, nil)
-}
-
-// ForwardLosingReplies is like Forward, but asks loses about each command of a client, by its name in lower case. If loses returns true,
-// the node gets the command, and the proxy closes the connection when the reply comes.
+// ForwardLosingReplies opens the public address of a node, which itself listens on inner. The Fabric recognizes its own
+// dials, and those of processes by RegisterSource. Everybody else counts as a client.
+//
+// Unless loses is nil, the proxy asks it about each command of a client, by its name in lower case. If loses returns
+// true, the node gets the command, and the proxy closes the connection when the reply comes.
 func (f *Fabric) ForwardLosingReplies(id, public, inner string, loses func(command string) bool) (*Proxy, error) {
 	l := f.takeReservedListener(public)
 	if l == nil {

@@ -212,7 +212,7 @@ func compareEachCommand(t *testing.T, p *realServer, table *Table) {
 // fullNames returns the names of all commands and sub-commands; those of containers only if asked for.
 func fullNames(table *Table, containers bool) []string {
 	var names []string
-	for _, s := range table.Specs() {
+	for _, s := range table.specs {
 		if containers || !s.IsContainer() {
 			names = append(names, s.FullName())
 		}
@@ -269,7 +269,7 @@ func categories(table *Table) []string {
 func TestHelpEqualsRedis(t *testing.T) {
 	p := startPeer(t, version.Redis70)
 	table := newTable(t, allHandlers(), nil)
-	for _, s := range table.Specs() {
+	for _, s := range table.specs {
 		name := s.Name
 		if helpLines(s, version.Redis70) == nil {
 			if s.IsContainer() {

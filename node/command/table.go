@@ -227,9 +227,6 @@ func (t *Table) byFullName(full []byte) *Spec {
 	return s.subcommandIndex.find(sub)
 }
 
-// Specs returns the served commands, sorted by name; sub-commands are in their Subs. Do not change them.
-func (t *Table) Specs() []*Spec { return t.specs }
-
 // Len returns the number of served commands and sub-commands. Every Spec.ID is less than that.
 func (t *Table) Len() int { return len(t.byID) }
 

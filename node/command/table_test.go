@@ -131,7 +131,7 @@ func TestRename(t *testing.T) {
 // Every name is found in upper and lower case, and no name that differs in a byte.
 func TestLookupOfEveryName(t *testing.T) {
 	table := newTable(t, allHandlers())
-	for _, s := range table.Specs() {
+	for _, s := range table.specs {
 		for _, name := range []string{s.Name, strings.ToUpper(s.Name), strings.ToUpper(s.Name[:1]) + s.Name[1:]} {
 			if got := table.Find(name); got != s {
 				t.Errorf("%s finds %v, want %v", name, got, s)

@@ -115,7 +115,7 @@ func compareSet(t *testing.T, v version.Version, said *recording.Recording) {
 			continue
 		}
 		got := "OK"
-		if err := s.Apply(pairs, dirHook(s)); err != nil {
+		if err := s.ApplyAs(Caller{}, pairs, dirHook(s)); err != nil {
 			got = "-" + err.Error()
 		}
 		sameAsRedis(t, said, fmt.Sprintf("CONFIG SET %q", pairs), got, func() string { return o.do(t, append([]string{"CONFIG", "SET"}, pairs...)...) })
@@ -260,7 +260,7 @@ func compareRewrite(t *testing.T, v version.Version, said *recording.Recording) 
 			t.Fatal(err)
 		}
 		for _, pairs := range c.sets {
-			if err := s.Apply(pairs, passwordHook(s)); err != nil {
+			if err := s.ApplyAs(Caller{}, pairs, passwordHook(s)); err != nil {
 				t.Fatal(err)
 			}
 		}

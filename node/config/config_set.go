@@ -14,11 +14,6 @@ type Caller struct {
 	Loading bool // the data set is being loaded
 }
 
-// Apply implements CONFIG SET for a client on another machine while the server is not loading; see ApplyAs.
-func (s *Set) Apply(pairs []string, hook func(changed []string) error) error {
-	return s.ApplyAs(Caller{}, pairs, hook)
-}
-
 // ApplyAs implements CONFIG SET. pairs alternates names and values; either all of them take effect or none.
 //
 // ApplyAs sets the values, and then calls hook if any value differs from before or names a file. changed has the current names of

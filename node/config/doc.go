@@ -10,7 +10,7 @@
 //	port := set.Int("port")
 //	points := set.SavePoints()
 //
-//	err = set.Apply([]string{"maxmemory", "100mb", "hz", "20"}, func(changed []string) error {
+//	err = set.ApplyAs(caller, []string{"maxmemory", "100mb", "hz", "20"}, func(changed []string) error {
 //		return server.adopt(changed) // listen on another port, resize the backlog, …
 //	})
 //	content := set.Rewrite(old) // what CONFIG REWRITE writes over the file's old content

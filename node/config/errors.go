@@ -49,7 +49,7 @@ func (e *FileError) Error() string {
 
 func (e *FileError) Unwrap() error { return e.Err }
 
-// ArgError is the error with which a hook given to Apply says which parameter it could not apply, and why.
+// ArgError is the error with which a hook given to ApplyAs says which parameter it could not apply, and why.
 type ArgError struct {
 	Name   string
 	Reason string

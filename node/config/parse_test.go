@@ -208,7 +208,7 @@ func TestRenameCommandLinesAreKept(t *testing.T) {
 	}
 	want := "\n*** FATAL CONFIG FILE ERROR (Redis 7.4.1) ***\nReading the configuration file, at line 2\n" +
 		">>> 'rename-command get \"a b\"'\nNo such command in rename-command\n"
-	if got := s.RenamedCommands()[1].Fatal(NoSuchCommand).Error(); got != want {
+	if got := s.RenamedCommands()[1].Fatal("No such command in rename-command").Error(); got != want {
 		t.Errorf("got %s, want %v", got, want)
 	}
 	want = "\n*** FATAL CONFIG FILE ERROR (Redis 7.4.1) ***\nReading the configuration file, at line 3\n>>> 'dir /nowhere'\n" +

@@ -175,15 +175,6 @@ func (s *Set) String(name string) string {
 	return s.directives[i].kind.show(s.values[i])
 }
 
-// Strings returns the value word by word.
-func (s *Set) Strings(name string) []string {
-	i := s.row(name)
-	if s.values[i].list != nil {
-		return append([]string(nil), s.values[i].list...)
-	}
-	return strings.Fields(s.directives[i].kind.show(s.values[i]))
-}
-
 // SavePoints returns the value of "save".
 func (s *Set) SavePoints() []SavePoint {
 	n := s.parseIntList("save")
@@ -267,14 +258,8 @@ func (s *Set) Sentinel() bool { return s.isSentinel }
 func (s *Set) SentinelLines() []Line { return s.lines["sentinel"] }
 
 // RenamedCommands returns the "rename-command" lines. Each has two Args, the command and its new name ("" disables it). The
-// server must check whether the command exists; Redis's texts for Line.Fatal are NoSuchCommand and CommandExists.
+// server must check whether the command exists.
 func (s *Set) RenamedCommands() []Line { return s.lines["rename-command"] }
-
-// The reasons why a rename-command line stops the start.
-const (
-	NoSuchCommand = "No such command in rename-command"
-	CommandExists = "Target command name already exists"
-)
 
 // Fatal returns the error that stops the start because of a directive's value. It blames the line that set the value, if one did.
 // The server uses it for what only the server can find out, such as a dir that does not exist.

@@ -18,10 +18,11 @@ func TestAccessors(t *testing.T) {
 	host, port, ok := s.ReplicaOf()
 	got := []any{s.SavePoints(), s.OutputLimits(), host, port, ok, s.Bind(), s.NotifyFlags(), s.String("notify-keyspace-events"),
 		s.Int("maxmemory-clients"), s.String("requirepass"), s.String("loglevel"), s.Bool("rdbcompression"), s.Int("slave-priority"),
-		s.Strings("oom-score-adj-values"), s.Percentiles(), s.Secret("REQUIREPASS"), s.Secret("port"), s.Secret("nosuch")}
+		s.String("oom-score-adj-values"), s.Percentiles(), s.Secret("REQUIREPASS"), s.Secret("port"),
+		s.Secret("nosuch")}
 	want := []any{[]SavePoint{{60, 5}}, [3]OutputLimit{{}, {1024, 2048, 3}, {32 << 20, 8 << 20, 60}}, "127.0.0.1", 7000, true,
 		[]string{"127.0.0.1", "-::1"}, "g$lshzxetdnKE", "AKE", int64(-5), "a b", "debug", true, int64(100),
-		[]string{"0", "200", "800"}, []float64{50, 99, 99.9}, true, false, false}
+		"0 200 800", []float64{50, 99, 99.9}, true, false, false}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
 	}
@@ -68,10 +69,10 @@ func TestApplyHook(t *testing.T) {
 		seen = append(seen, s.Int("timeout"))
 		return fail
 	}
-	if err := s.Apply([]string{"timeout", "5", "hz", "10", "SLAVE-priority", "7"}, hook); err != nil {
+	if err := s.ApplyAs(Caller{}, []string{"timeout", "5", "hz", "10", "SLAVE-priority", "7"}, hook); err != nil {
 		t.Fatal(err)
 	}
-	if err := s.Apply([]string{"timeout", "5"}, hook); err != nil {
+	if err := s.ApplyAs(Caller{}, []string{"timeout", "5"}, hook); err != nil {
 		t.Fatal(err)
 	}
 	want := [][]string{{"timeout", "replica-priority"}} // what changed, by current names; no change, no call
@@ -87,7 +88,8 @@ func TestApplyHook(t *testing.T) {
 		{errors.New("torn"), "ERR CONFIG SET failed (possibly related to argument 'timeout') - torn"},
 	} {
 		calls, seen, fail = nil, nil, c.fail
-		err := s.Apply([]string{"timeout", "9", "port", "7000", "slave-priority", "1", "replica-priority", "2"}, hook)
+		pairs := []string{"timeout", "9", "port", "7000", "slave-priority", "1", "replica-priority", "2"}
+		err := s.ApplyAs(Caller{}, pairs, hook)
 		if err == nil || err.Error() != c.want {
 			t.Errorf("got %v, want %s", err, c.want)
 		}
@@ -109,7 +111,7 @@ func TestApplyWhileLoading(t *testing.T) {
 
 func TestSetsShareNothing(t *testing.T) {
 	a, b := Default(), Default()
-	if err := a.Apply([]string{"save", "1 1", "timeout", "3"}, nil); err != nil {
+	if err := a.ApplyAs(Caller{}, []string{"save", "1 1", "timeout", "3"}, nil); err != nil {
 		t.Fatal(err)
 	}
 	if got := b.String("save"); got != "3600 1 300 100 60 10000" || b.Int("timeout") != 0 {

@@ -74,7 +74,8 @@ func TestSpeaksIsHiddenAndFixed(t *testing.T) {
 	if got := s.Get("spe*", "SPEAKS"); len(got) != 1 || got[0] != (Pair{"SPEAKS", "7.2"}) {
 		t.Errorf("CONFIG GET: got %v, want [{SPEAKS 7.2}]", got)
 	}
-	if err := s.Apply([]string{"speaks", "7.4"}, nil); err == nil || !strings.Contains(err.Error(), "immutable") {
+	err := s.ApplyAs(Caller{}, []string{"speaks", "7.4"}, nil)
+	if err == nil || !strings.Contains(err.Error(), "immutable") {
 		t.Errorf("CONFIG SET: got %v, want it to contain %q", err, "immutable")
 	}
 }

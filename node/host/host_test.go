@@ -228,7 +228,7 @@ func TestALongCommandLetsOthersIn(t *testing.T) {
 	})
 	h.AdmitClients()
 	for served := false; !served; {
-		if !h.AdmitWaiters() {
+		if !h.RunUnlocked(func() {}) {
 			t.Fatal("the node has ended")
 		}
 		select {

@@ -8,7 +8,7 @@ package host
 //		if late() {
 //			h.AdmitClients()
 //		}
-//		if !h.AdmitWaiters() {
+//		if !h.RunUnlocked(func() {}) {
 //			break // the node has ended
 //		}
 //	}
@@ -17,16 +17,14 @@ package host
 // BeginLongCommand begins a long command. Like the methods below, it must be called inside.
 func (h *Host) BeginLongCommand() { h.Freeze() }
 
-// AdmitClients also lets clients in, from the next AdmitWaiters until EndLongCommand.
+// AdmitClients also lets clients in, from the next RunUnlocked until EndLongCommand.
 func (h *Host) AdmitClients() {
 	h.admitsClients = true
 	h.wakeWaiters() // waiting callers must check again
 }
 
-// AdmitWaiters lets waiting callers in. It returns when all have left and the node is not paused, and reports whether the node still runs.
-func (h *Host) AdmitWaiters() bool { return h.RunUnlocked(func() {}) }
-
-// RunUnlocked is like AdmitWaiters, but runs f without the lock meanwhile. f may block.
+// RunUnlocked lets waiting callers in, and runs f without the lock meanwhile. f may block. RunUnlocked returns when all
+// have left and the node is not paused, and reports whether the node still runs.
 func (h *Host) RunUnlocked(f func()) bool { return h.RunUnlockedOrPause(f, func() {}) }
 
 // RunUnlockedOrPause is like RunUnlocked, but calls paused inside before it waits for the end of a pause. A pause may last forever, so paused must

@@ -223,3 +223,22 @@ func TestStreamsAndFunctionsOfReal(t *testing.T) {
 		t.Errorf("written again it differs from byte %d on", commonPrefixLen(ours, dump))
 	}
 }
+
+// Duplicate returns a set member, sorted set member or hash field that occurs twice.
+func (v *Value) Duplicate() (elem []byte, found bool) {
+	step := 1
+	switch v.Kind() {
+	case String, List, StreamKind:
+		return nil, false
+	case Hash:
+		step = 2
+	}
+	seen := make(map[string]struct{}, v.Len())
+	for i := 0; i < len(v.Elems); i += step {
+		if _, dup := seen[string(v.Elems[i])]; dup {
+			return v.Elems[i], true
+		}
+		seen[string(v.Elems[i])] = struct{}{}
+	}
+	return nil, false
+}

@@ -374,25 +374,6 @@ func TestDumpFooter(t *testing.T) {
 	}
 }
 
-func TestDuplicateDetection(t *testing.T) {
-	for _, c := range []struct {
-		typ   Type
-		elems string
-		dup   string
-	}{
-		{TypeSet, "a b c", ""}, {TypeSet, "a b a", "a"}, {TypeHash, "a x b x", ""}, {TypeHash, "b x b y", "b"},
-		{TypeZSet2, "a b b", "b"}, {TypeListQuick2, "a a", ""},
-	} {
-		v := &Value{Type: c.typ}
-		for _, e := range strings.Fields(c.elems) {
-			v.Elems = append(v.Elems, []byte(e))
-		}
-		if got, found := v.Duplicate(); string(got) != c.dup || found != (c.dup != "") {
-			t.Errorf("%s %s: %q; want %q", v.Kind(), c.elems, got, c.dup)
-		}
-	}
-}
-
 func TestDecodeAllocatesLittle(t *testing.T) {
 	file := func(n int) []byte {
 		var out bytes.Buffer

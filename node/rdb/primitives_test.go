@@ -115,15 +115,6 @@ func TestStrings(t *testing.T) {
 	}
 }
 
-func TestAppendInt(t *testing.T) {
-	s := NewSerializer(true)
-	for _, n := range []int64{0, 1, -128, 300, 1 << 20, math.MaxInt32, math.MaxInt32 + 1, math.MinInt64, math.MaxInt64} {
-		if got, want := AppendInt(nil, s, n), AppendString(nil, s, fmt.Sprint(n)); !bytes.Equal(got, want) {
-			t.Errorf("%d: %x as a number, %x as a string", n, got, want)
-		}
-	}
-}
-
 func TestParseInt(t *testing.T) {
 	for text, want := range map[string]int64{
 		"0": 0, "-1": -1, "9223372036854775807": math.MaxInt64, "-9223372036854775808": math.MinInt64,

@@ -3,7 +3,6 @@ package rdb
 import (
 	"encoding/binary"
 	"math"
-	"strconv"
 
 	"redislab/node/listpack"
 	"redislab/node/lzf"
@@ -81,15 +80,6 @@ func AppendLen(dst []byte, n uint64) []byte {
 // is also the value of TypeString.
 func AppendString[T Text](dst []byte, s *Serializer, text T) []byte {
 	return s.appendString(dst, unsafeBytes(text))
-}
-
-// AppendInt appends a number as the string of its decimal digits.
-func AppendInt(dst []byte, s *Serializer, n int64) []byte {
-	if p, ok := appendIntEncoded(dst, n); ok {
-		return p
-	}
-	var digits [20]byte
-	return appendPlain(dst, strconv.AppendInt(digits[:0], n, 10))
 }
 
 func (s *Serializer) appendString(dst, b []byte) []byte {

@@ -203,26 +203,6 @@ func (v *Value) Len() int {
 	return len(v.Elems)
 }
 
-// Duplicate returns a set member, sorted set member or hash field that occurs twice. A real server rejects such a value. A caller that
-// inserts the elements into a table of its own notices duplicates there, and need not call Duplicate.
-func (v *Value) Duplicate() (elem []byte, found bool) {
-	step := 1
-	switch v.Kind() {
-	case String, List, StreamKind:
-		return nil, false
-	case Hash:
-		step = 2
-	}
-	seen := make(map[string]struct{}, v.Len())
-	for i := 0; i < len(v.Elems); i += step {
-		if _, dup := seen[string(v.Elems[i])]; dup {
-			return v.Elems[i], true
-		}
-		seen[string(v.Elems[i])] = struct{}{}
-	}
-	return nil, false
-}
-
 // Entry is one key of a file. The Entry and everything it refers to are valid only until the callback returns.
 type Entry struct {
 	DB  int

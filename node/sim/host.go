@@ -51,12 +51,6 @@ func (w *World) FindHost(name string) *Host {
 // Hosts lists the hosts in the order they were added.
 func (w *World) Hosts() []*Host { return w.hostsInOrder }
 
-// World returns the host's world.
-func (h *Host) World() *World { return h.world }
-
-// Up reports whether there is a process, paused or not.
-func (h *Host) Up() bool { return h.proc != nil }
-
 // Process returns the host's process, or nil if there is none.
 func (h *Host) Process() Process { return h.proc }
 

@@ -243,9 +243,6 @@ func (d *Dict[V]) DeleteString(key string) *Entry[V] {
 	return nil
 }
 
-// Clear removes all entries.
-func (d *Dict[V]) Clear() { *d = Dict[V]{rehashPauses: d.rehashPauses} }
-
 // Each calls fn for every entry until it returns false. fn must not change the Dict.
 func (d *Dict[V]) Each(fn func(*Entry[V]) bool) {
 	for t := range d.tables {

@@ -179,14 +179,3 @@ func TestDictReserve(t *testing.T) {
 		}
 	}
 }
-
-func TestDictClearLeavesLentViewAlone(t *testing.T) {
-	var d Dict[int]
-	d.Insert("old")
-	lent := d.Lend(new(Loans))
-	d.Clear()
-	d.Insert("new")
-	if d.Len() != 1 || d.FindString("old") != nil || lent.FindString("old") == nil || lent.FindString("new") != nil {
-		t.Errorf("the Dict has %d entries and its view %d, want only new and only old", d.Len(), lent.Len())
-	}
-}

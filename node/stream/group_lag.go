@@ -10,12 +10,6 @@ const (
 	CountingOfRedis88
 )
 
-// Deliver records that the group has received an entry, by the rules of Redis 7.0.
-func (g *Group) Deliver(id ID) { CountingOfRedis70.Deliver(g, id) }
-
-// Lag returns how many entries are still to be delivered, by the rules of Redis 7.0. ok is false if that is unknown.
-func (g *Group) Lag() (lag int64, ok bool) { return CountingOfRedis70.Lag(g) }
-
 // Deliver records that a group has received an entry.
 func (c Counting) Deliver(g *Group, id ID) {
 	if !g.Last.Before(id) {

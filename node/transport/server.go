@@ -127,7 +127,7 @@ func (s *Server) Poll(own Client, settle func()) {
 	}
 }
 
-// WhileUnlocked calls f, which lets others enter: see Host.AdmitWaiters.
+// WhileUnlocked calls f, which lets others enter: see Host.RunUnlocked.
 func (s *Server) WhileUnlocked(f func()) {
 	if s.loop == nil {
 		f()

@@ -1,7 +1,8 @@
 // Package clienterror recognizes the errors that users of Redis see: a server's replies, and the messages of client libraries, of redis-cli
 // and of whatever runs the server.
 //
-//	kind, ok := clienterror.Find("redis.exceptions.ReadOnlyError: You can't write against a read only replica.") // ReadOnly, true
+//	m, ok := clienterror.Locate("redis.exceptions.ReadOnlyError: You can't write against a read only replica.")
+//	fmt.Println(m.Kind == kinds.ReadOnly, ok) // true true
 //
 // To teach it a message, add a part of its text to table.go.
 package clienterror
@@ -32,13 +33,7 @@ type Match struct {
 	From, To int // line[From:To] is the error's own words. The rest of the line may have keys, values and names
 }
 
-// Find returns the kind of the error in a line. Of several, it returns the first in Kinds.
-func Find(line string) (kinds.Kind, bool) {
-	m, ok := Locate(line)
-	return m.Kind, ok
-}
-
-// Locate is like Find, and also says where the error is.
+// Locate returns the error in a line. Of several, it returns the first in Kinds.
 func Locate(line string) (Match, bool) {
 	line = line[:min(len(line), maxLineBytes)]
 	texts, finder := allTexts()

@@ -122,3 +122,9 @@ func BenchmarkFind(b *testing.B) {
 		}
 	}
 }
+
+// Find returns the kind of the error in a line. Of several, it returns the first in Kinds.
+func Find(line string) (kinds.Kind, bool) {
+	m, ok := Locate(line)
+	return m.Kind, ok
+}

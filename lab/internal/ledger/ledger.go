@@ -244,13 +244,6 @@ func (a *Account) Trim(key string, n int) bool {
 	return true
 }
 
-// Tracked returns how many writes the account keeps in memory.
-func (a *Account) Tracked() int {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	return len(a.writes)
-}
-
 // LostBeforeTrim returns how many of the writes that Trim has dropped were lost.
 func (a *Account) LostBeforeTrim() int {
 	a.mu.Lock()

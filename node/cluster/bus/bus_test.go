@@ -143,7 +143,7 @@ func TestUnknownNodes(t *testing.T) {
 		"": nil, "RCm": nil, "RCmb\x00\x00\x08": nil, "RCmb\xff\xff\xff\xff": nil, "RCmb\x00\x00\x08\xd0": nil,
 		"RCmb\x00\x00\x08\xcf": ErrNoBus, "GET / HTTP/1.1\r\n": ErrNoBus, "*1\r\n$4\r\nPING\r\n": ErrNoBus,
 	} {
-		if _, used, err := ParseFull([]byte(in)); used != 0 || err != want {
+		if _, used, err := new(Spares).ParseFullInPlace([]byte(in)); used != 0 || err != want {
 			t.Errorf("%q: %d bytes used, %v; want %v", in, used, err, want)
 		}
 	}

@@ -70,8 +70,8 @@ func TestLightHeader(t *testing.T) {
 		t.Errorf("read as %+v, want %+v", got, p)
 	}
 	wire := Append(nil, p)
-	if _, _, err := ParseFull(wire); !errors.Is(err, ErrNoBus) {
-		t.Errorf("ParseFull: got %v, want %v", err, ErrNoBus)
+	if _, _, err := new(Spares).ParseFullInPlace(wire); !errors.Is(err, ErrNoBus) {
+		t.Errorf("ParseFullInPlace: got %v, want %v", err, ErrNoBus)
 	}
 	wire[lightHeaderLen+3] = 200
 	if got, _, _ := Parse(wire); got.Ignored != "Received invalid publishshard packet of length 30 but expected length 229" {

@@ -18,9 +18,6 @@ const wrongVersionReason = "another version of the protocol"
 
 const wrongLengthFormat = "Received invalid %s packet of length %d but expected length %d"
 
-// ParseFull is Parse for a server that does not know Valkey's light header.
-func ParseFull(in []byte) (p *Packet, used int, err error) { return withOwnSlots(ParseFullInPlace(in)) }
-
 func withOwnSlots(p *Packet, used int, err error) (*Packet, int, error) {
 	if p != nil && p.Slots != nil {
 		own := *p.Slots
@@ -30,11 +27,6 @@ func withOwnSlots(p *Packet, used int, err error) (*Packet, int, error) {
 }
 
 // ParseFullInPlace is ParseInPlace for a server that does not know Valkey's light header.
-func ParseFullInPlace(in []byte) (p *Packet, used int, err error) {
-	return (*Spares)(nil).ParseFullInPlace(in)
-}
-
-// ParseFullInPlace is like the function of that name, but reuses a spare packet.
 func (s *Spares) ParseFullInPlace(in []byte) (p *Packet, used int, err error) {
 	if len(in) < versionOffset {
 		return nil, 0, nil

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -53,9 +52,8 @@ func (s *server) step(conn string, words []string) string {
 		s.diskFull.Store(args[0] == "full")
 	case "dataset": // dataset MEGABYTES, which the node then stands for
 		return failure(s.running().SetDataSet(s.number(args[0]) << 20))
-	case "copy": // copy LIMIT has the names of the files of Node.Copy
-		files, err := s.node.Copy(s.number(args[0]))
-		return cmp.Or(failure(err), fmt.Sprint(slices.Sorted(maps.Keys(files))))
+	case "copy": // copy LIMIT reports whether the node's image has data
+		return s.copyImage(s.number(args[0]))
 	case "wait": // wait DURATION
 		d, err := time.ParseDuration(args[0])
 		must(s.t, err)
@@ -222,4 +220,15 @@ func (logHandler) Enabled(context.Context, slog.Level) bool { return true }
 func (h logHandler) Handle(_ context.Context, r slog.Record) error {
 	h.to.println(r.Level, r.Message)
 	return nil
+}
+
+// copyImage takes the node's image, and returns the failure, or whether the image has data.
+func (s *server) copyImage(limit int64) (result string) {
+	must(s.t, node.Hold(s.t.Context(), []*node.Node{s.node}, func(held []node.Held) {
+		image, err := held[0].Image(limit)
+		if result = failure(err); err == nil {
+			result = fmt.Sprint(len(image.Data) > 0)
+		}
+	}))
+	return result
 }
