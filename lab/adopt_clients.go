@@ -8,7 +8,7 @@ import (
 
 	"redislab/lab/internal/adopt"
 	"redislab/lab/internal/caller"
-	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
 	"redislab/lab/view"
 
 	"github.com/redis/go-redis/v9"
@@ -166,7 +166,7 @@ func (l *Lab) sentinelsAnswerAtOnce() bool {
 		}
 		for _, f := range l.Faults() {
 			affects := func(end string) bool {
-				return netfault.IsClient(end) && (f.Touches(end, n.ID(), ClientLink) || f.Touches(n.ID(), end, ClientLink))
+				return rule.IsClient(end) && (f.Touches(end, n.ID(), ClientLink) || f.Touches(n.ID(), end, ClientLink))
 			}
 			if slices.ContainsFunc([]string{ClientEnd, f.From, f.To}, affects) {
 				return false

@@ -4,6 +4,7 @@ import (
 	"redislab/lab/backend"
 	"redislab/lab/clock"
 	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
 )
 
 // The parts of a topology, and what can go wrong with a node. Package [backend] documents these types.
@@ -58,7 +59,7 @@ type (
 
 // The ends of links that are not nodes.
 const (
-	ClientEnd = netfault.ClientEnd // every client: programs, redis-cli and the lab's own, with or without a name
+	ClientEnd = rule.ClientEnd     // every client: programs, redis-cli and the lab's own, with or without a name
 	RemoteEnd = netfault.RemoteEnd // a client that Redis before 7.2 takes for one on another machine
 	LabEnd    = netfault.LabEnd    // the lab itself, which no fault affects
 )

@@ -9,7 +9,7 @@ import (
 	"redislab/lab/backend"
 	"redislab/lab/internal/faultlog"
 	"redislab/lab/internal/meter"
-	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
 )
 
@@ -49,7 +49,7 @@ func (l *Lab) addCannedAnswer(f *faultlog.Fault, node string, a Answer) error {
 	if err != nil {
 		return fmt.Errorf("answer: %w", err)
 	}
-	if netfault.IsClient(ends[0]) {
+	if rule.IsClient(ends[0]) {
 		return fmt.Errorf("answer: %q is a client: name the node that answers", node)
 	}
 	a.To = strings.ToLower(strings.ReplaceAll(a.To, " ", "|"))

@@ -5,7 +5,7 @@ import (
 	"sync"
 
 	"redislab/lab/internal/lists"
-	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
 )
 
 // clientNames keeps the names under which clients have dialed, to find faults on clients that never existed.
@@ -17,7 +17,7 @@ type clientNames struct {
 func (c *clientNames) noteConnect(name string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if netfault.IsClient(name) {
+	if rule.IsClient(name) {
 		c.connected = lists.AppendNew(c.connected, name)
 	}
 }

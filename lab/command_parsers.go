@@ -12,7 +12,7 @@ import (
 	"redislab/lab/internal/caller"
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/load"
-	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
 )
 
@@ -63,12 +63,12 @@ func perNode(name string, f func(context.Context, *Node) error) commandParser {
 // the further classes begin where the longest rule ends.
 func parseLinkFault(words []string) (commandFunc, error) {
 	for end := len(words) - 1; end > 0; end-- {
-		rule, err := netfault.ParseRule(strings.Join(words[:end], " "))
+		rule, err := rule.ParseRule(strings.Join(words[:end], " "))
 		if err == nil && rule.Class != AnyClass {
 			return faultOnClasses(rule, words[end-1:])
 		}
 	}
-	rule, err := netfault.ParseRule(strings.Join(words, " "))
+	rule, err := rule.ParseRule(strings.Join(words, " "))
 	if err != nil {
 		return nil, err
 	}
@@ -79,7 +79,7 @@ func parseIsolate(args []string) (commandFunc, error) {
 	if len(args) == 0 {
 		return nil, say.Errorf("want a node, and a class of links if only that is meant", "需要一个节点；只针对某类链路时，再加上类别")
 	}
-	return faultOnClasses(Fault{Kind: netfault.Cut, From: args[0], To: netfault.AnyNode}, args[1:])
+	return faultOnClasses(Fault{Kind: rule.Cut, From: args[0], To: rule.AnyNode}, args[1:])
 }
 
 // faultOnClasses returns the command that applies a rule to the named classes, or else to the rule's own.

@@ -12,7 +12,6 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
-	"redislab/lab/netfault"
 	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
 	"redislab/node/resp"
@@ -231,7 +230,9 @@ func TestEveryKindOfLinkFaultIsInTheMenu(t *testing.T) {
 }
 
 func TestCommandTableIsConsistent(t *testing.T) {
-	if got, rules := lab.Usage(), netfault.Usage(); len(got) != len(lab.Commands()) || slices.ContainsFunc(rules, func(r string) bool { return !slices.Contains(got, r) }) {
+	got, rules := lab.Usage(), rule.Usage()
+	isMissing := func(r string) bool { return !slices.Contains(got, r) }
+	if len(got) != len(lab.Commands()) || slices.ContainsFunc(rules, isMissing) {
 		t.Errorf("usage = %q, want one line for each entry, including %q", got, rules)
 	}
 	menuKeys := map[string]bool{}

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"redislab/lab/backend"
-	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
 )
 
@@ -83,7 +83,7 @@ func (n *Node) whileResumedAlone(f func() error) error {
 	if !l.backend.Capabilities().Faults || slices.Contains(before, n.isolation()) {
 		return err
 	}
-	l.backend.Faults().HealLink(n.ID(), netfault.AnyNode) // this also ends the user's faults between these ends
+	l.backend.Faults().HealLink(n.ID(), rule.AnyNode) // this also ends the user's faults between these ends
 	left := l.Faults()
 	ended := slices.DeleteFunc(before, func(f Fault) bool { return slices.Contains(left, f) })
 	return errors.Join(err, l.restoreFaults(ended))
@@ -102,5 +102,5 @@ func (n *Node) resumeAloneLocked() error {
 }
 
 func (n *Node) isolation() Fault {
-	return Fault{Kind: netfault.Cut, From: n.ID(), To: netfault.AnyNode}
+	return Fault{Kind: rule.Cut, From: n.ID(), To: rule.AnyNode}
 }

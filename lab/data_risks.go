@@ -3,7 +3,7 @@ package lab
 import (
 	"context"
 
-	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
@@ -14,7 +14,7 @@ import (
 func (l *Lab) DataRisks(ctx context.Context) (v View, risks []say.Text) {
 	v = l.viewToJudge(ctx)
 	for _, f := range v.Faults {
-		if !netfault.IsClient(f.From) && !netfault.IsClient(f.To) {
+		if !rule.IsClient(f.From) && !rule.IsClient(f.To) {
 			risks = append(risks, say.Textf("%q is in force", "%q 仍然生效", f.String()))
 		}
 	}

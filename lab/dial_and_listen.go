@@ -15,7 +15,7 @@ import (
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/peek"
 	"redislab/lab/internal/socket"
-	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
@@ -63,7 +63,7 @@ const dialTimeout = 5 * time.Second
 // Dial connects to a node as a client with the given name, which is ClientEnd or starts with "client-". Faults that affect this client delay or
 // prevent it.
 func (l *Lab) Dial(ctx context.Context, end, addr string) (net.Conn, error) {
-	if !netfault.IsClient(end) {
+	if !rule.IsClient(end) {
 		err := fmt.Errorf("a client's name is %q or starts with %q, unlike %q", ClientEnd, ClientEnd+"-", end)
 		l.adopted.NoteMistake(ctx, err)
 		return nil, err
@@ -135,7 +135,7 @@ func (l *Lab) IsSilent(end, addr string) bool {
 // isCut reports whether a link is cut in at least one direction.
 func (l *Lab) isCut(a, b string, class Class) bool {
 	return slices.ContainsFunc(l.Faults(), func(f Fault) bool {
-		return f.Kind == netfault.Cut && (f.Touches(a, b, class) || f.Touches(b, a, class))
+		return f.Kind == rule.Cut && (f.Touches(a, b, class) || f.Touches(b, a, class))
 	})
 }
 

@@ -10,7 +10,7 @@ import (
 	"redislab/lab/internal/faultlog"
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/meter"
-	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
 	"redislab/lab/secret"
 )
 
@@ -192,5 +192,5 @@ func namedRepair(line string, hasEndedOne bool) faultlog.Fault {
 
 // meteredPlane is a FaultPlane that counts what its rules meet. On another plane, each link fault counts as struck.
 type meteredPlane interface {
-	Meter(netfault.Rule) meter.Reader
+	Meter(rule.Rule) meter.Reader
 }

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"redislab/lab/internal/lists"
-	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
@@ -96,7 +96,7 @@ func (l *Lab) errNoNode(name string) error {
 
 // FindNodes is like FindNode, but also takes the name of a zone or a host, and "*" for all nodes.
 func (l *Lab) FindNodes(ctx context.Context, name string) (nodes []*Node, err error) {
-	if name == netfault.AnyNode {
+	if name == rule.AnyNode {
 		return l.Nodes(), nil
 	}
 	if l.Node(name) == nil && name != "" {

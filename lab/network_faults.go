@@ -8,7 +8,7 @@ import (
 	"redislab/lab/backend"
 	"redislab/lab/internal/faultlog"
 	"redislab/lab/internal/lists"
-	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
@@ -22,17 +22,17 @@ import (
 // What was sent over a cut link arrives after Heal, as with TCP, even if its sender was killed in the meantime. So if a write must be lost with
 // its master, keep the cut until there is another master.
 func (l *Lab) Cut(a, b string, classes ...Class) error {
-	return l.applyFault(Fault{Kind: netfault.Cut, From: a, To: b}, classes)
+	return l.applyFault(Fault{Kind: rule.Cut, From: a, To: b}, classes)
 }
 
 // CutOneWay stops what from sends to to. The other direction keeps working.
 func (l *Lab) CutOneWay(from, to string, classes ...Class) error {
-	return l.applyFault(Fault{Kind: netfault.Cut, From: from, To: to, OneWay: true}, classes)
+	return l.applyFault(Fault{Kind: rule.Cut, From: from, To: to, OneWay: true}, classes)
 }
 
 // Isolate cuts a node off from every other node, or a zone or host from all nodes outside of it. Clients still reach it, unless you also call Cut(id, lab.ClientEnd).
 func (l *Lab) Isolate(id string, classes ...Class) error {
-	return l.applyFault(Fault{Kind: netfault.Cut, From: id, To: netfault.AnyNode}, classes)
+	return l.applyFault(Fault{Kind: rule.Cut, From: id, To: rule.AnyNode}, classes)
 }
 
 // Partition cuts every link between nodes of different groups. Nodes that are in no group keep all their links.
@@ -58,7 +58,7 @@ func (l *Lab) partition(entry *faultlog.Fault, groups [][]string) error {
 		for _, other := range sides[i+1:] {
 			for _, a := range g {
 				for _, b := range other {
-					if err := l.applyRule(entry, Fault{Kind: netfault.Cut, From: a, To: b}, AnyClass); err != nil {
+					if err := l.applyRule(entry, Fault{Kind: rule.Cut, From: a, To: b}, AnyClass); err != nil {
 						return err
 					}
 				}
@@ -82,16 +82,16 @@ func partitionText(sides [][]string) string {
 // Delay makes every byte between two ends arrive later by d, in each direction. So a round trip takes 2d longer, and a new connection
 // that begins with a greeting 4d. d is at most an hour.
 func (l *Lab) Delay(a, b string, d time.Duration, classes ...Class) error {
-	return l.applyFault(Fault{Kind: netfault.Delay, From: a, To: b, Delay: d}, classes)
+	return l.applyFault(Fault{Kind: rule.Delay, From: a, To: b, Delay: d}, classes)
 }
 
 // Drop loses each packet between two ends with probability p, above 0 and at most 1. Since TCP sends lost packets again after 200 ms, 400
 // ms …, the ends notice stalls, and a reset when a packet is lost too often.
 func (l *Lab) Drop(a, b string, p float64, classes ...Class) error {
-	return l.applyFault(Fault{Kind: netfault.Drop, From: a, To: b, Probability: p}, classes)
+	return l.applyFault(Fault{Kind: rule.Drop, From: a, To: b, Probability: p}, classes)
 }
 
-// Apply adds a fault, for example one that netfault.ParseRule has read from text. [Lab.Do] takes the text itself.
+// Apply adds a fault, for example one that rule.ParseRule has read from text. [Lab.Do] takes the text itself.
 func (l *Lab) Apply(f Fault) error { return l.applyFault(f, nil) }
 
 // Heal ends all faults, including those of [Lab.Answer].
@@ -147,7 +147,7 @@ func describeFaultsOn(links [][2]string, faults []Fault) string {
 	const maxListed = 3
 	isNear := func(f Fault) bool {
 		return slices.ContainsFunc(links, func(ends [2]string) bool {
-			namesAnEnd := func(end string) bool { return end != netfault.AnyNode && slices.Contains(ends[:], end) }
+			namesAnEnd := func(end string) bool { return end != rule.AnyNode && slices.Contains(ends[:], end) }
 			isOnLink := f.Touches(ends[0], ends[1], f.Class) || f.Touches(ends[1], ends[0], f.Class)
 			return namesAnEnd(f.From) || namesAnEnd(f.To) || isOnLink
 		})
@@ -214,7 +214,7 @@ func (l *Lab) applyRule(entry *faultlog.Fault, f Fault, classes ...Class) (err e
 	if need, ok := missingCapability(l.backend.Capabilities(), f); ok {
 		return backend.Lacks(l.backend, need)
 	}
-	if f.Kind == netfault.Cut && l.wasViewed.Load() && len(l.Faults()) == 0 {
+	if f.Kind == rule.Cut && l.wasViewed.Load() && len(l.Faults()) == 0 {
 		l.View(l.ctx) // islands count their writes from the last View, so take one now
 	}
 	plane, line := l.backend.Faults(), f.String()
@@ -244,13 +244,14 @@ func (l *Lab) resolveLinkEnds(names ...string) (ends []string, err error) {
 		if name == endpointName && l.EndpointAddr() != "" {
 			name = view.EndpointEnd
 		}
-		if name == netfault.AnyNode || netfault.IsClient(name) {
+		if name == rule.AnyNode || rule.IsClient(name) {
 			ends = append(ends, name)
 			continue
 		}
 		nodes, err := l.FindNodes(l.ctx, name)
 		if err != nil {
-			return nil, say.Errorf("%w; %q stands for all nodes, %q for clients", "%w；%q 表示所有节点，%q 表示客户端", err, netfault.AnyNode, ClientEnd)
+			return nil, say.Errorf("%w; %q stands for all nodes, %q for clients", "%w；%q 表示所有节点，%q 表示客户端",
+				err, rule.AnyNode, ClientEnd)
 		}
 		for _, n := range nodes {
 			ends = append(ends, n.ID())
@@ -272,7 +273,7 @@ func (l *Lab) resolveLinks(a, b string) (from, to string, links [][2]string, err
 		}
 	}
 	for i, name := range names {
-		if other := sides[1-i]; name == netfault.AnyNode && len(other) > 1 {
+		if other := sides[1-i]; name == rule.AnyNode && len(other) > 1 {
 			sides[i] = slices.DeleteFunc(l.nodeIDs(), func(id string) bool { return slices.Contains(other, id) })
 		}
 	}
@@ -292,7 +293,7 @@ func missingCapability(c Capabilities, f Fault) (Capability, bool) {
 		return CanFault, true
 	case f.OneWay && !c.OneWay:
 		return CanOneWay, true
-	case f.Kind != netfault.Cut && !c.Delay:
+	case f.Kind != rule.Cut && !c.Delay:
 		return CanDelay, true
 	}
 	return "", false
@@ -317,7 +318,7 @@ func validatePartitionSides(groups [][]string) error {
 
 // Bandwidth limits the link between two ends to a number of bytes per second, in each direction. The connections of one class share that.
 func (l *Lab) Bandwidth(a, b string, perSecond int64, classes ...Class) error {
-	return l.applyFault(Fault{Kind: netfault.Bandwidth, From: a, To: b, Bandwidth: perSecond}, classes)
+	return l.applyFault(Fault{Kind: rule.Bandwidth, From: a, To: b, Bandwidth: perSecond}, classes)
 }
 
 // applyBandwidths limits the healthy links of nodes as their settings say.

@@ -9,7 +9,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
-	"redislab/lab/netfault"
+	linkrule "redislab/lab/netfault/rule"
 )
 
 // plannedCut is a cut between two groups of nodes that a lesson asks for, and that may last for several steps.
@@ -34,7 +34,7 @@ func (c plannedCut) includes(r *kit.Run, f lab.Fault) bool {
 		return slices.ContainsFunc(side, func(name string) bool { return r.Expand(name) == node })
 	}
 	crosses := func(a, b string) bool { return has(c.side, a) && has(c.otherSide, b) }
-	return f.Kind == netfault.Cut && (crosses(f.From, f.To) || crosses(f.To, f.From))
+	return f.Kind == linkrule.Cut && (crosses(f.From, f.To) || crosses(f.To, f.From))
 }
 
 func (c plannedCut) isMade(r *kit.Run) bool {

@@ -10,7 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
-	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
 	"redislab/node/config/confline"
 	"redislab/node/event"
 )
@@ -150,7 +150,7 @@ func expectLinkCut(a, b string) kit.Check {
 	return expect.That("the link between "+a+" and "+b+" is cut", a+" 与 "+b+" 之间的连接已切断",
 		func(_ context.Context, r *kit.Run) (string, error) {
 			for _, f := range r.Lab.Faults() {
-				if f.Kind == netfault.Cut && (f.Touches(a, b, lab.SentinelLink) || f.Touches(b, a, lab.SentinelLink)) {
+				if f.Kind == rule.Cut && (f.Touches(a, b, lab.SentinelLink) || f.Touches(b, a, lab.SentinelLink)) {
 					return f.String(), nil
 				}
 			}

@@ -13,7 +13,7 @@ import (
 	"redislab/lab/internal/fault"
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/spelling"
-	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
 	"redislab/node/resp"
 )
@@ -186,7 +186,7 @@ var clientNamePattern = regexp.MustCompile(`^[\pL\pN_.-]{1,64}$`)
 // addClient gives a client addresses of its own. "east" and "client-east" are the same client.
 func (s *Server) addClient(_ context.Context, args []string) (Reply, error) {
 	name := args[0]
-	if !netfault.IsClient(name) {
+	if !rule.IsClient(name) {
 		name = lab.ClientEnd + "-" + name
 	}
 	if name == lab.ClientEnd || !clientNamePattern.MatchString(name) {

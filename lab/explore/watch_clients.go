@@ -12,7 +12,7 @@ import (
 	"redislab/lab/internal/history"
 	"redislab/lab/internal/tap"
 	"redislab/lab/internal/traffic"
-	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
 )
 
@@ -101,7 +101,7 @@ func stateOf(ctx context.Context, l *lab.Lab) (s traffic.State) {
 			s.Replicas = append(s.Replicas, n.ID)
 		}
 	}
-	if slices.ContainsFunc(v.Faults, func(f lab.Fault) bool { return netfault.IsClient(f.From) || netfault.IsClient(f.To) }) {
+	if slices.ContainsFunc(v.Faults, func(f lab.Fault) bool { return rule.IsClient(f.From) || rule.IsClient(f.To) }) {
 		s.Missing = append(s.Missing, say.Textf("a client's link is broken", "客户端的链路中断"))
 	}
 	return s

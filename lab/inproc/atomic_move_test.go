@@ -12,7 +12,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
-	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
 	"redislab/node/event"
 	"redislab/node/testset"
 )
@@ -305,7 +305,7 @@ func TestAtomicMoveSurvives(t *testing.T) {
 		},
 		"the source has a newer epoch than the target knows": func(m *atomicMove) {
 			m.holdAtGrant()
-			m.must(m.l.Isolate(m.target.ID(), netfault.Bus))
+			m.must(m.l.Isolate(m.target.ID(), rule.Bus))
 			third := m.l.MasterOf(m.t, "a")
 			for range 2 {
 				for _, n := range []*lab.Node{third, m.source} {

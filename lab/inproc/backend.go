@@ -17,6 +17,7 @@ import (
 	"redislab/lab/internal/decoy"
 	"redislab/lab/internal/simtime"
 	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
 	"redislab/node"
 	"redislab/node/persist"
 	"redislab/node/version"
@@ -156,7 +157,7 @@ func (b *Backend) dial(ctx context.Context, from, addr string) (net.Conn, error)
 		return b.fabric.Dial(ctx, from, addr)
 	}
 	conn, err := b.shortcut.As(from).Dial(ctx, "tcp", addr)
-	if err != nil && netfault.IsClient(from) {
+	if err != nil && rule.IsClient(from) {
 		_ = b.clock.Sleep(ctx, failedDialTime) // the dial has failed in any case
 	}
 	return conn, err
@@ -203,7 +204,7 @@ func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance
 		if spec.ByName { // no program is started here that could have a name; the argument has the same effect, in any place
 			args = node.SentinelArgs([]string{"--sentinel", spec.ConfigFile})
 		}
-		b.fabric.RegisterDialer(spec.ID, netfault.Sentinel)
+		b.fabric.RegisterDialer(spec.ID, rule.Sentinel)
 	}
 	var bounds *node.Bounds
 	if b.memoryLimit > 0 {

@@ -7,9 +7,6 @@ import (
 	"redislab/lab/netfault/rule"
 )
 
-// Bandwidth is [rule.Bandwidth].
-const Bandwidth = rule.Bandwidth
-
 // burstTime is how much unused time a link can make up for. So small messages need no timer, and a late timer costs no bandwidth.
 const burstTime = 5 * time.Millisecond
 
@@ -33,7 +30,7 @@ func (l *link) occupy(now time.Time, size int64) time.Duration {
 // SetBandwidth limits each healthy link between a node and another node to a number of bytes per second, in each direction. That is not a
 // fault: Heal leaves it, and Rules doesn't list it.
 func (f *Fabric) SetBandwidth(id string, perSecond int64) error {
-	r := Rule{Kind: Bandwidth, From: id, To: AnyNode, Bandwidth: perSecond}
+	r := rule.Rule{Kind: rule.Bandwidth, From: id, To: rule.AnyNode, Bandwidth: perSecond}
 	if err := r.Validate(); err != nil {
 		return err
 	}
@@ -46,7 +43,7 @@ func (f *Fabric) SetBandwidth(id string, perSecond int64) error {
 
 func (l *link) uplink() (bandwidth int64, toNode bool) {
 	effect, _ := l.state()
-	return effect.Bandwidth, l.class == Replication
+	return effect.Bandwidth, l.class == rule.Replication
 }
 
 // Uplink reports whether the other end is a node that keeps data, and returns the bandwidth of the link to it; 0 for no limit.

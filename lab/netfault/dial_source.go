@@ -3,12 +3,14 @@ package netfault
 import (
 	"net"
 	"net/netip"
+
+	"redislab/lab/netfault/rule"
 )
 
 // RemoteEnd is a client that seems to Redis to be on another machine. It dials from 127.0.0.2: protected mode considers 127.0.0.1 and ::1
 // local, but not the rest of the loopback network.
 const (
-	RemoteEnd  = ClientEnd + "-remote"
+	RemoteEnd  = rule.ClientEnd + "-remote"
 	remoteHost = "127.0.0.2"
 )
 

@@ -28,13 +28,13 @@ type Fabric struct {
 	clock clock.Clock
 
 	mu                sync.Mutex
-	rules             []Rule
-	meters            map[Rule]*meter.Meter // of rules
-	baseLatencyRules  []Rule                // see SetLatency
-	machineRules      []Rule                // see SetBandwidth and PowerOff; Heal leaves them
+	rules             []rule.Rule
+	meters            map[rule.Rule]*meter.Meter // of rules
+	baseLatencyRules  []rule.Rule                // see SetLatency
+	machineRules      []rule.Rule                // see SetBandwidth and PowerOff; Heal leaves them
 	links             map[linkKey]*link
 	ownersByAddr      map[string]addrOwner  // by host:port: who listens there, or will
-	dialClassByNode   map[string]Class      // by node: the class of everything that it dials, if the node has one
+	dialClassByNode   map[string]rule.Class // by node: the class of everything that it dials, if the node has one
 	nodesBySourceHost map[string]string     // by host: the node that dials from there
 	dialSources       map[string]netip.Addr // by end: the address it dials from, if that is not the usual one
 	dialled           map[string]string     // by host:port of a dialling socket: the end it belongs to
@@ -71,7 +71,7 @@ type Fabric struct {
 
 type addrOwner struct {
 	nodeID string
-	class  Class
+	class  rule.Class
 }
 
 // NewMemory returns a network without sockets, for time simulated by testing/synctest and for nodes that are to be kept apart. Its
@@ -86,9 +86,10 @@ func NewMemory(c clock.Clock, seed uint64) *Fabric {
 func New(c clock.Clock, seed uint64) *Fabric {
 	life, end := context.WithCancel(context.Background())
 	f := &Fabric{
-		clock: c, ctx: life, cancel: end, rand: rand.New(rand.NewPCG(seed, seed)), meters: map[Rule]*meter.Meter{},
-		links: map[linkKey]*link{}, ownersByAddr: map[string]addrOwner{}, nodesBySourceHost: map[string]string{}, dialClassByNode: map[string]Class{},
-		dialSources: map[string]netip.Addr{}, dialled: map[string]string{}, unpaired: map[route]*conn{},
+		clock: c, ctx: life, cancel: end, rand: rand.New(rand.NewPCG(seed, seed)), meters: map[rule.Rule]*meter.Meter{},
+		links: map[linkKey]*link{}, ownersByAddr: map[string]addrOwner{}, nodesBySourceHost: map[string]string{},
+		dialClassByNode: map[string]rule.Class{},
+		dialSources:     map[string]netip.Addr{}, dialled: map[string]string{}, unpaired: map[route]*conn{},
 		reservedListeners: map[string]net.Listener{}, heldPorts: map[string]*heldPort{}, openConns: map[*conn]struct{}{},
 		vacated: map[netip.AddrPort]io.Closer{}, commonPorts: map[string]int{}, openListeners: map[string]net.Listener{},
 	}
@@ -103,7 +104,7 @@ func (f *Fabric) random() float64 {
 }
 
 // Apply adds a rule. It replaces an earlier rule of the same kind, between the same ends and for the same class.
-func (f *Fabric) Apply(r Rule) error {
+func (f *Fabric) Apply(r rule.Rule) error {
 	if err := r.Validate(); err != nil {
 		return err
 	}
@@ -119,7 +120,7 @@ func (f *Fabric) Apply(r Rule) error {
 func (f *Fabric) Heal() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.endRules(func(Rule) bool { return true })
+	f.endRules(func(rule.Rule) bool { return true })
 	f.updateLinks()
 }
 
@@ -127,12 +128,12 @@ func (f *Fabric) Heal() {
 func (f *Fabric) HealLink(a, b string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.endRules(func(r Rule) bool { return r.From == a && r.To == b || r.From == b && r.To == a })
+	f.endRules(func(r rule.Rule) bool { return r.From == a && r.To == b || r.From == b && r.To == a })
 	f.updateLinks()
 }
 
 // Rules returns the rules in force, oldest first.
-func (f *Fabric) Rules() []Rule {
+func (f *Fabric) Rules() []rule.Rule {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return slices.Clone(f.rules)
@@ -155,18 +156,19 @@ func (f *Fabric) effectOn(e linkKey) rule.Effect {
 
 // SetLatency makes the healthy links of some classes between nodes take time, in each direction. That is not a fault: Heal leaves it, and Rules
 // doesn't list it.
-func (f *Fabric) SetLatency(d time.Duration, classes ...Class) {
+func (f *Fabric) SetLatency(d time.Duration, classes ...rule.Class) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.baseLatencyRules = nil
 	for _, c := range classes {
-		f.baseLatencyRules = append(f.baseLatencyRules, Rule{Kind: Delay, From: AnyNode, To: AnyNode, Class: c, Delay: d})
+		r := rule.Rule{Kind: rule.Delay, From: rule.AnyNode, To: rule.AnyNode, Class: c, Delay: d}
+		f.baseLatencyRules = append(f.baseLatencyRules, r)
 	}
 	f.updateLinks()
 }
 
 // link returns one direction of a link. The lab's own links are never broken.
-func (f *Fabric) link(from, to string, class Class) *link {
+func (f *Fabric) link(from, to string, class rule.Class) *link {
 	e := linkKey{from, to, class}
 	if from == LabEnd || to == LabEnd {
 		return newLink(e, rule.Effect{})
@@ -183,14 +185,14 @@ func (f *Fabric) link(from, to string, class Class) *link {
 
 // Register says that a node listens at an address, now or later. With class Bus, connections to the address are bus links. With AnyClass,
 // their class depends on who dials.
-func (f *Fabric) Register(id, addr string, class Class) {
+func (f *Fabric) Register(id, addr string, class rule.Class) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.ownersByAddr[addr] = addrOwner{id, class}
 }
 
 // RegisterDialer says that everything that a node dials is a link of the given class, as with a sentinel.
-func (f *Fabric) RegisterDialer(id string, class Class) {
+func (f *Fabric) RegisterDialer(id string, class rule.Class) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.dialClassByNode[id] = class
@@ -204,18 +206,18 @@ func (f *Fabric) RegisterSource(id, host string) {
 }
 
 // classOf returns the class of a connection that from dials to an owner's address.
-func (f *Fabric) classOf(o addrOwner, from string) Class {
+func (f *Fabric) classOf(o addrOwner, from string) rule.Class {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	switch {
-	case IsClient(from) || from == LabEnd:
-		return Client
-	case f.dialClassByNode[from] != AnyClass:
+	case rule.IsClient(from) || from == LabEnd:
+		return rule.Client
+	case f.dialClassByNode[from] != rule.AnyClass:
 		return f.dialClassByNode[from]
-	case o.class != AnyClass:
+	case o.class != rule.AnyClass:
 		return o.class
 	}
-	return Replication
+	return rule.Replication
 }
 
 func (f *Fabric) ownerOf(addr string) addrOwner {
@@ -242,7 +244,7 @@ func WithoutWaiting(ctx context.Context) context.Context {
 func isImpatient(ctx context.Context) bool { return ctx.Value(impatientKey{}) != nil }
 
 // awaitHandshake waits until a dial gets through: while either direction is cut, and for the time that the handshake takes there and back.
-func (f *Fabric) awaitHandshake(ctx context.Context, from, to string, class Class) error {
+func (f *Fabric) awaitHandshake(ctx context.Context, from, to string, class rule.Class) error {
 	there, back := f.link(from, to, class), f.link(to, from, class)
 	if there.isHealthy.Load() && back.isHealthy.Load() {
 		return ctx.Err()

@@ -15,6 +15,7 @@ import (
 	"redislab/lab/clock"
 	"redislab/lab/internal/socket"
 	"redislab/lab/internal/testkit"
+	"redislab/lab/netfault/rule"
 	"redislab/node/testset"
 )
 
@@ -125,7 +126,7 @@ func playInMemory(t *testing.T, keepAlive net.KeepAliveConfig, steps string) {
 		p := connect(t, NewMemory(clock.Wall{}, 1), LabEnd, "m")
 		ctx := socket.With(t.Context(), socket.Options{KeepAlive: keepAlive})
 		var err error
-		p.dialed, err = p.fabric.Dial(ctx, ClientEnd, p.listener.Addr().String())
+		p.dialed, err = p.fabric.Dial(ctx, rule.ClientEnd, p.listener.Addr().String())
 		testkit.Must(t, err)
 		p.accepted, err = p.listener.Accept()
 		testkit.Must(t, err)
@@ -166,7 +167,7 @@ func TestPairsOfFaultsInRealTime(t *testing.T) {
 	}
 	for _, steps := range faultPairs {
 		t.Run(steps, func(t *testing.T) {
-			socketScript{connect(t, New(clock.Wall{}, 1), ClientEnd, "m"), t}.play(steps)
+			socketScript{connect(t, New(clock.Wall{}, 1), rule.ClientEnd, "m"), t}.play(steps)
 		})
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"redislab/lab/netfault/rule"
 )
 
 // conn is a TCP connection whose bytes go over links, and whose deadlines are on the lab's clock. While a link is healthy, the bytes go
@@ -68,7 +70,7 @@ func (c *conn) abort() {
 		_ = c.TCPConn.Close() // whoever still uses it gets an error
 		c.fabric.mu.Lock()
 		delete(c.fabric.openConns, c)
-		if c.inLink.class != Client {
+		if c.inLink.class != rule.Client {
 			delete(c.fabric.unpaired, routeOf(c.LocalAddr(), c.RemoteAddr()))
 		}
 		c.fabric.mu.Unlock()
@@ -94,7 +96,7 @@ func (c *conn) Read(p []byte) (int, error) {
 
 // writeAndNotifyTaps sends bytes to the other end, and shows them to the taps.
 func (c *conn) writeAndNotifyTaps(p []byte) (int, error) {
-	if c.inLink.class != Client { // otherwise the taps might hear the answer first; a proxy never repeats a write
+	if c.inLink.class != rule.Client { // otherwise the taps might hear the answer first; a proxy never repeats a write
 		c.fabric.notifyTaps(c.outLink, c.inStream.opposite(), p)
 		return c.TCPConn.Write(p)
 	}

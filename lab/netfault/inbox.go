@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"redislab/lab/clock"
+	"redislab/lab/netfault/rule"
 )
 
 // inbox follows the bytes that one end of a connection is to read, and holds a fast clock from when they are sent until the reader comes
@@ -24,7 +25,7 @@ type inbox struct {
 // newInbox returns an inbox for bytes that come over a link, or nil if they need none.
 func (f *Fabric) newInbox(l *link) *inbox {
 	c, ok := f.clock.(*clock.Controlled)
-	if !ok || l.class != Sentinel && l.class != Bus {
+	if !ok || l.class != rule.Sentinel && l.class != rule.Bus {
 		return nil
 	}
 	return &inbox{clock: c, link: l}
@@ -38,7 +39,7 @@ func routeOf(local, remote net.Addr) route { return route{local.String(), remote
 // pair gives a new end of a TCP connection between nodes what it shares with the other end: the inboxes, and the
 // taps' state. Either end may come first.
 func (f *Fabric) pair(c *conn) *conn {
-	if c.inLink.class == Client {
+	if c.inLink.class == rule.Client {
 		return c
 	}
 	c.inbox = f.newInbox(c.inLink)

@@ -6,21 +6,22 @@ import (
 	"time"
 
 	"redislab/lab/clock"
+	"redislab/lab/netfault/rule"
 )
 
 func TestMessagesHoldAFastClock(t *testing.T) {
 	const work = 4 * time.Millisecond
 	for _, x := range []struct {
 		name, rule string
-		class      Class
+		class      rule.Class
 		isPaused   bool
 		want       time.Duration // on the lab's clock, during work
 	}{
-		{name: "sentinel", class: Sentinel, want: work},
-		{name: "bus", class: Bus, want: work},
-		{name: "replication", class: Replication, want: 20 * work},
-		{name: "cut link", class: Sentinel, rule: "cut s m", want: 20 * work},
-		{name: "paused reader", class: Sentinel, isPaused: true, want: 20 * work},
+		{name: "sentinel", class: rule.Sentinel, want: work},
+		{name: "bus", class: rule.Bus, want: work},
+		{name: "replication", class: rule.Replication, want: 20 * work},
+		{name: "cut link", class: rule.Sentinel, rule: "cut s m", want: 20 * work},
+		{name: "paused reader", class: rule.Sentinel, isPaused: true, want: 20 * work},
 	} {
 		t.Run(x.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -61,7 +62,7 @@ func readSlowly(p connPair, work time.Duration) {
 
 func TestEndsOfATCPConnectionShareTheirInboxes(t *testing.T) {
 	f := New(clock.NewControlled(), 1)
-	f.RegisterDialer("s", Sentinel)
+	f.RegisterDialer("s", rule.Sentinel)
 	p := connect(t, f, "s", "m")
 	near, far := p.dialed.(*conn), p.accepted.(*conn)
 	send(t, near, "vote")

@@ -16,6 +16,7 @@ import (
 
 	"redislab/lab/clock"
 	"redislab/lab/internal/testkit"
+	"redislab/lab/netfault/rule"
 	"redislab/node/testset"
 )
 
@@ -32,10 +33,10 @@ func TestConnectionsPassNettest(t *testing.T) {
 		rules   []string
 		delayed bool
 	}{
-		"memory, client":         {network: NewMemory, from: ClientEnd},
+		"memory, client":         {network: NewMemory, from: rule.ClientEnd},
 		"memory, node":           {network: NewMemory, from: "r"},
-		"memory, delayed writes": {network: NewMemory, from: ClientEnd, delayed: true},
-		"memory, slow link":      {network: NewMemory, from: ClientEnd, rules: []string{"delay client m 100us"}},
+		"memory, delayed writes": {network: NewMemory, from: rule.ClientEnd, delayed: true},
+		"memory, slow link":      {network: NewMemory, from: rule.ClientEnd, rules: []string{"delay client m 100us"}},
 		"tcp, node":              {network: New, from: "r"},
 		"tcp, slow link":         {network: New, from: "r", rules: []string{"delay r m 100us"}},
 	} {
@@ -54,7 +55,7 @@ func TestConnectionsPassNettest(t *testing.T) {
 
 func TestDelayedWriteReturnsAtOnceAndOutlivesClose(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p, began := connect(t, NewMemory(clock.Wall{}, 1), ClientEnd, "m"), time.Now()
+		p, began := connect(t, NewMemory(clock.Wall{}, 1), rule.ClientEnd, "m"), time.Now()
 		if _, err := p.dialed.(memClientConn).WriteDelayed([]byte("slow "), time.Second); err != nil || time.Since(began) != 0 {
 			t.Fatalf("got %v after %s, want no error and no wait", err, time.Since(began))
 		}
@@ -68,7 +69,7 @@ func TestDelayedWriteReturnsAtOnceAndOutlivesClose(t *testing.T) {
 
 func TestCloseWriteLeavesTheOtherDirectionOpen(t *testing.T) {
 	onBothNetworks(t, func(t *testing.T, f *Fabric) {
-		p := connect(t, f, ClientEnd, "m")
+		p := connect(t, f, rule.ClientEnd, "m")
 		send(t, p.dialed, "question")
 		if err := p.dialed.(halfCloser).CloseWrite(); err != nil {
 			t.Fatal(err)
@@ -84,7 +85,7 @@ func TestCloseWriteLeavesTheOtherDirectionOpen(t *testing.T) {
 // A client learns of an orderly close from its next read, which is how libraries tell a stale connection from a failed request.
 func TestFirstWriteToAClosedPeerSucceeds(t *testing.T) {
 	onBothNetworks(t, func(t *testing.T, f *Fabric) {
-		p := connect(t, f, ClientEnd, "m")
+		p := connect(t, f, rule.ClientEnd, "m")
 		p.accepted.Close()
 		if _, err := p.dialed.Read(make([]byte, 1)); err != io.EOF {
 			t.Fatalf("read: got %v, want %v", err, io.EOF)
@@ -99,7 +100,7 @@ func TestFirstWriteToAClosedPeerSucceeds(t *testing.T) {
 func TestConcurrentWritesDoNotMix(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const size = 4 * maxBytesInFlight
-		p := connect(t, NewMemory(clock.Wall{}, 1), ClientEnd, "m")
+		p := connect(t, NewMemory(clock.Wall{}, 1), rule.ClientEnd, "m")
 		var writers sync.WaitGroup
 		defer writers.Wait()
 		for letter := range byte(3) {
@@ -166,7 +167,7 @@ func TestServerDeadlinesFollowTheMachinesClock(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer l.Close()
-			dialed, err := f.Dial(t.Context(), ClientEnd, l.Addr().String())
+			dialed, err := f.Dial(t.Context(), rule.ClientEnd, l.Addr().String())
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -187,7 +188,7 @@ func TestServerDeadlinesFollowTheMachinesClock(t *testing.T) {
 
 func TestCloseEndsTheOwnersWaitingCalls(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := connect(t, NewMemory(clock.Wall{}, 1), ClientEnd, "m")
+		p := connect(t, NewMemory(clock.Wall{}, 1), rule.ClientEnd, "m")
 		results := make(chan error, 2)
 		go func() {
 			_, err := p.dialed.Read(make([]byte, 1))
@@ -209,7 +210,7 @@ func TestCloseEndsTheOwnersWaitingCalls(t *testing.T) {
 // The calls of a connection that is closed may wake only after its peer has answered with the end of its own stream.
 func TestOwnCloseOutranksTheEndOfAFlow(t *testing.T) {
 	f := NewMemory(clock.Wall{}, 1)
-	q := newFlow(f, f.link(ClientEnd, "m", Client))
+	q := newFlow(f, f.link(rule.ClientEnd, "m", rule.Client))
 	closed := make(chan struct{})
 	close(closed)
 	q.closeWriter(io.EOF)

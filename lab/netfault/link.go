@@ -12,7 +12,7 @@ import (
 // linkKey names a link's direction.
 type linkKey struct {
 	from, to string
-	class    Class
+	class    rule.Class
 }
 
 // link is one direction between two ends, for one class. All connections there share it.

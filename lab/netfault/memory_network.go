@@ -15,6 +15,7 @@ import (
 	"redislab/lab/clock"
 	"redislab/lab/internal/peek"
 	"redislab/lab/internal/socket"
+	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
 	"redislab/node/syserr"
 )
@@ -92,7 +93,7 @@ func (m *memNetwork) dial(ctx context.Context, f *Fabric, from string, to addrOw
 		there.undelayedAt, back.undelayedAt = f.clock.Now(), f.clock.Now()
 	}
 	mine := newMemConn(f, local, l.addr, back, there)
-	if IsClient(from) || from == LabEnd { // deadlines of programs are on the machine's time, as with loopback TCP
+	if rule.IsClient(from) || from == LabEnd { // deadlines of programs are on the machine's time, as with loopback TCP
 		mine.rd, mine.wd = newDeadline(clock.Wall{}), newDeadline(clock.Wall{})
 	}
 	theirs := newMemConn(f, l.addr, local, there, back)
@@ -114,7 +115,7 @@ func (m *memNetwork) dial(ctx context.Context, f *Fabric, from string, to addrOw
 		ofClient, ofNode := mine.closed, theirs.closed // the buffers needn't outlive the connection
 		f.clients.Add(to.nodeID, func() bool { return !isClosed(ofClient) && !isClosed(ofNode) })
 	}
-	if IsClient(from) {
+	if rule.IsClient(from) {
 		options, _ := socket.OptionsOf(ctx)
 		mine.noteEarlyReset = socket.EarlyResetNote(ctx)
 		f.clientSockets.add(mine, options.KeepAlive)

@@ -12,15 +12,15 @@ import (
 
 // Meter returns a function that counts the connections and dials that a rule has met, also after the rule has ended.
 // Call it right after Apply. A rule that has ended by then counts as having met one.
-func (f *Fabric) Meter(r Rule) (read func() (count int, isInForce bool)) {
+func (f *Fabric) Meter(r rule.Rule) (read func() (count int, isInForce bool)) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return cmp.Or(f.meters[r], meter.At(1)).Read
 }
 
 // endRules removes some rules, and ends their meters. The caller holds f.mu, and updates the links.
-func (f *Fabric) endRules(isEnded func(Rule) bool) {
-	f.rules = slices.DeleteFunc(slices.Clone(f.rules), func(r Rule) bool {
+func (f *Fabric) endRules(isEnded func(rule.Rule) bool) {
+	f.rules = slices.DeleteFunc(slices.Clone(f.rules), func(r rule.Rule) bool {
 		if !isEnded(r) {
 			return false
 		}
@@ -31,12 +31,12 @@ func (f *Fabric) endRules(isEnded func(Rule) bool) {
 }
 
 // meets reports whether a rule affects either direction of a connection.
-func meets(r Rule, e linkKey) bool {
+func meets(r rule.Rule, e linkKey) bool {
 	return r.Touches(e.from, e.to, e.class) || r.Touches(e.to, e.from, e.class)
 }
 
 // openUnder returns how many open ends of connections a rule affects. The caller holds f.mu.
-func (f *Fabric) openUnder(r Rule) (open int) {
+func (f *Fabric) openUnder(r rule.Rule) (open int) {
 	for l := range f.linksNear(r) {
 		if meets(r, l.linkKey) {
 			open += int(l.open.Load())
@@ -47,8 +47,8 @@ func (f *Fabric) openUnder(r Rule) (open int) {
 
 // linksNear yields at least the links between a rule's ends. It avoids a search through all links where it can:
 // a partition of a large cluster has thousands of rules, and ten thousands of links.
-func (f *Fabric) linksNear(r Rule) iter.Seq[*link] {
-	if r.From == AnyNode || r.To == AnyNode || IsClient(r.From) || IsClient(r.To) {
+func (f *Fabric) linksNear(r rule.Rule) iter.Seq[*link] {
+	if r.From == rule.AnyNode || r.To == rule.AnyNode || rule.IsClient(r.From) || rule.IsClient(r.To) {
 		return maps.Values(f.links)
 	}
 	var links []*link

@@ -120,7 +120,7 @@ func onBothNetworks(t *testing.T, body func(t *testing.T, f *Fabric)) {
 }
 
 func TestBytesPassBothWays(t *testing.T) {
-	for _, from := range []string{"r", ClientEnd, LabEnd} {
+	for _, from := range []string{"r", rule.ClientEnd, LabEnd} {
 		t.Run(from, func(t *testing.T) {
 			onBothNetworks(t, func(t *testing.T, f *Fabric) {
 				p := connect(t, f, from, "m")
@@ -137,7 +137,7 @@ func TestBytesPassBothWays(t *testing.T) {
 }
 
 func TestCutHoldsBytesAndHealReleasesThem(t *testing.T) {
-	for _, from := range []string{"r", ClientEnd} {
+	for _, from := range []string{"r", rule.ClientEnd} {
 		t.Run(from, func(t *testing.T) {
 			onBothNetworks(t, func(t *testing.T, f *Fabric) {
 				p := connect(t, f, from, "m")
@@ -394,7 +394,7 @@ func TestDialErrors(t *testing.T) {
 }
 
 func TestCloseIsSeenUnlessCut(t *testing.T) {
-	for _, from := range []string{"r", ClientEnd} {
+	for _, from := range []string{"r", rule.ClientEnd} {
 		t.Run(from, func(t *testing.T) {
 			onBothNetworks(t, func(t *testing.T, f *Fabric) {
 				p := connect(t, f, from, "m")
@@ -547,7 +547,7 @@ func TestProxy(t *testing.T) {
 	if err := p.Close(); err != nil {
 		t.Error(err)
 	}
-	if _, err := f.Dial(t.Context(), ClientEnd, public); !errors.Is(err, syscall.ECONNREFUSED) {
+	if _, err := f.Dial(t.Context(), rule.ClientEnd, public); !errors.Is(err, syscall.ECONNREFUSED) {
 		t.Errorf("dialling a closed proxy: %v, want %v", err, syscall.ECONNREFUSED)
 	}
 	f.Close()

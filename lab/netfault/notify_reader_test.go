@@ -15,6 +15,7 @@ import (
 
 	"redislab/lab/clock"
 	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
 	"redislab/node/host"
 	"redislab/node/link"
 )
@@ -97,8 +98,8 @@ func TestSharedReaderFollowsTheLink(t *testing.T) {
 		s.host.Resume()
 		hearsWithin(0, "paused")
 
-		for _, kind := range []netfault.Kind{netfault.Delay, netfault.Cut} {
-			if err := s.fabric.Apply(netfault.Rule{Kind: kind, From: "a", To: "b", Delay: time.Second}); err != nil {
+		for _, kind := range []rule.Kind{rule.Delay, rule.Cut} {
+			if err := s.fabric.Apply(rule.Rule{Kind: kind, From: "a", To: "b", Delay: time.Second}); err != nil {
 				t.Fatal(err)
 			}
 			fmt.Fprintln(conn, kind)
@@ -116,7 +117,7 @@ func TestSharedReaderHearsDelayedBytesAndClosesAtTheEnd(t *testing.T) {
 		arrived := make(chan time.Time, 1)
 		s := startLineServer(t, func(string) { arrived <- time.Now() })
 		conn := s.send(t, "")
-		s.fabric.SetLatency(time.Second, netfault.Replication)
+		s.fabric.SetLatency(time.Second, rule.Replication)
 		sent := time.Now()
 		fmt.Fprintln(conn, "late")
 		if took := (<-arrived).Sub(sent); took != time.Second {

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"time"
 
+	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
 )
 
@@ -77,7 +78,7 @@ func (f *Fabric) ReserveAt(id, addr string, withBus bool) (bus string, err error
 	}
 	if withBus {
 		busAt := netip.AddrPortFrom(ap.Addr(), ap.Port()+BusOffset)
-		if err := f.reserveExactly(busAt, addrOwner{id, Bus}); err != nil {
+		if err := f.reserveExactly(busAt, addrOwner{id, rule.Bus}); err != nil {
 			f.Vacate(addr)
 			return "", err
 		}

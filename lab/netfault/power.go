@@ -6,6 +6,7 @@ import (
 	"syscall"
 	"time"
 
+	"redislab/lab/netfault/rule"
 	"redislab/node/sparse"
 )
 
@@ -15,7 +16,9 @@ func (f *Fabric) PowerOff(id string) {
 	f.powerMu.Lock()
 	defer f.powerMu.Unlock()
 	f.mu.Lock()
-	f.machineRules = append(f.machineRules, Rule{Kind: Cut, From: id, To: AnyNode}, Rule{Kind: Cut, From: id, To: ClientEnd})
+	f.machineRules = append(f.machineRules,
+		rule.Rule{Kind: rule.Cut, From: id, To: rule.AnyNode},
+		rule.Rule{Kind: rule.Cut, From: id, To: rule.ClientEnd})
 	f.updateLinks()
 	f.silencePorts(id)
 	conns := f.connsOf(id)
@@ -45,7 +48,7 @@ func (f *Fabric) SharePower(other *Fabric) {
 	rules := slices.Clone(f.machineRules)
 	f.mu.Unlock()
 	for _, r := range rules {
-		if r.Kind == Cut && r.To == AnyNode {
+		if r.Kind == rule.Cut && r.To == rule.AnyNode {
 			other.PowerOff(r.From)
 		}
 	}
@@ -59,7 +62,7 @@ func (f *Fabric) IsPoweredOff(id string) bool {
 }
 
 func (f *Fabric) isPoweredOffLocked(id string) bool {
-	return slices.Contains(f.machineRules, Rule{Kind: Cut, From: id, To: AnyNode})
+	return slices.Contains(f.machineRules, rule.Rule{Kind: rule.Cut, From: id, To: rule.AnyNode})
 }
 
 // PowerOn undoes PowerOff, if that was called. What the node had sent and was still under way is lost, and its old connections are reset.
@@ -88,7 +91,9 @@ func (f *Fabric) PowerOn(id string) {
 	}
 	f.mu.Lock()
 	conns := f.connsOf(id)
-	f.machineRules = slices.DeleteFunc(f.machineRules, func(r Rule) bool { return r.Kind == Cut && r.From == id })
+	f.machineRules = slices.DeleteFunc(f.machineRules, func(r rule.Rule) bool {
+		return r.Kind == rule.Cut && r.From == id
+	})
 	f.unsilencePorts(id)
 	f.updateLinks()
 	f.mu.Unlock()

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"redislab/lab/internal/forward"
+	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
 	"redislab/node/resp"
 )
@@ -89,7 +90,8 @@ func (p *Proxy) serve(accepted *net.TCPConn, remote net.Addr) {
 	}
 	source := netip.AddrFrom4([4]byte{127, 0, 0, 1})
 	// For nodes without an IP of their own, the host only serves to recognize them. The host of a client in another container cannot be dialled from.
-	if host := remote.(*net.TCPAddr).AddrPort().Addr().Unmap(); IsClient(from) && host.IsLoopback() || isPoolAddr(host) {
+	host := remote.(*net.TCPAddr).AddrPort().Addr().Unmap()
+	if rule.IsClient(from) && host.IsLoopback() || isPoolAddr(host) {
 		source = host
 	}
 	node, err := f.dialNode(p.ctx, source, p.targetAddr)
@@ -102,7 +104,7 @@ func (p *Proxy) serve(accepted *net.TCPConn, remote net.Addr) {
 		_ = node.Close()   // both are closed again below
 	})
 	defer stop()
-	if p.losesReply != nil && IsClient(from) {
+	if p.losesReply != nil && rule.IsClient(from) {
 		forward.Join(client, &replyLoser{halfCloser: node, loses: p.losesReply, commands: resp.Reader{Limits: resp.DefaultLimits()}})
 		return
 	}

@@ -14,6 +14,7 @@ import (
 	"syscall"
 	"time"
 
+	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
 	"redislab/node/syserr"
 )
@@ -105,7 +106,7 @@ func (f *Fabric) ReserveWithBus(id string, port int) (addr, bus string, err erro
 			return "", "", err
 		}
 		if bus, err = f.Reserve(id, int(ap.Port())+BusOffset); err == nil {
-			f.Register(id, bus, Bus)
+			f.Register(id, bus, rule.Bus)
 			return addr, bus, nil
 		}
 		f.Release(addr)

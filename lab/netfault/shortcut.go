@@ -5,13 +5,16 @@ import (
 	"errors"
 	"net"
 	"time"
+
+	"redislab/lab/netfault/rule"
 )
 
 // SetRequestLatency makes the dials and requests of all clients take time. Call it after SetLatency, which resets it.
 func (f *Fabric) SetRequestLatency(d time.Duration) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.baseLatencyRules = append(f.baseLatencyRules, Rule{Kind: Delay, From: ClientEnd, To: AnyNode, OneWay: true, Delay: d})
+	r := rule.Rule{Kind: rule.Delay, From: rule.ClientEnd, To: rule.AnyNode, OneWay: true, Delay: d}
+	f.baseLatencyRules = append(f.baseLatencyRules, r)
 	f.updateLinks()
 }
 

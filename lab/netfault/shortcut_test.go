@@ -11,6 +11,7 @@ import (
 
 	"redislab/lab/clock"
 	"redislab/lab/internal/socket"
+	"redislab/lab/netfault/rule"
 )
 
 // connectByShortcut connects a client to the node m, in memory, on a fabric of loopback TCP.
@@ -28,7 +29,7 @@ func connectByShortcut(ctx context.Context, t *testing.T) connPair {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = p.listener.Close() })
-	if p.dialed, err = shortcut.As(ClientEnd).Dial(ctx, "tcp", addr); err != nil {
+	if p.dialed, err = shortcut.As(rule.ClientEnd).Dial(ctx, "tcp", addr); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = p.dialed.Close() })

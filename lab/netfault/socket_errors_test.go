@@ -15,6 +15,7 @@ import (
 
 	"redislab/lab/clock"
 	"redislab/lab/internal/socket"
+	"redislab/lab/netfault/rule"
 )
 
 // describeError returns all that a client can learn from an error, except for addresses.
@@ -65,9 +66,9 @@ func kernelWire(t *testing.T) wire {
 }
 
 func memoryWire(t *testing.T) wire {
-	p := connect(t, NewMemory(clock.Wall{}, 1), ClientEnd, "m")
+	p := connect(t, NewMemory(clock.Wall{}, 1), rule.ClientEnd, "m")
 	return wire{p.dialed, p.accepted, p.listener, func(ctx context.Context) (net.Conn, error) {
-		return p.fabric.Dial(ctx, ClientEnd, p.listener.Addr().String())
+		return p.fabric.Dial(ctx, rule.ClientEnd, p.listener.Addr().String())
 	}}
 }
 
@@ -138,11 +139,11 @@ func TestErrorsAreThoseOfRealSockets(t *testing.T) {
 
 func TestDialTimeoutMatchesBothDeadlineErrors(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := connect(t, NewMemory(clock.Wall{}, 1), ClientEnd, "m")
+		p := connect(t, NewMemory(clock.Wall{}, 1), rule.ClientEnd, "m")
 		p.fabric.PowerOff("m")
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
-		_, err := p.fabric.Dial(ctx, ClientEnd, p.listener.Addr().String())
+		_, err := p.fabric.Dial(ctx, rule.ClientEnd, p.listener.Addr().String())
 		const want = `*net.OpError dial tcp "i/o timeout" timeout=true temporary=true, ` +
 			"is i/o timeout, is context deadline exceeded"
 		if got := describeError(err); got != want {
@@ -157,8 +158,8 @@ func TestKeepAliveNoticesAPowerLoss(t *testing.T) {
 	}}
 	for request, want := range map[string]time.Duration{"": 35 * time.Second, "PING": unackedTimeout} {
 		synctest.Test(t, func(t *testing.T) {
-			p := connect(t, NewMemory(clock.Wall{}, 1), ClientEnd, "m")
-			c, err := p.fabric.Dial(socket.With(t.Context(), options), ClientEnd, p.listener.Addr().String())
+			p := connect(t, NewMemory(clock.Wall{}, 1), rule.ClientEnd, "m")
+			c, err := p.fabric.Dial(socket.With(t.Context(), options), rule.ClientEnd, p.listener.Addr().String())
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -6,6 +6,8 @@ import (
 	"io"
 	"math/rand/v2"
 	"testing"
+
+	"redislab/lab/netfault/rule"
 )
 
 // Whatever rules come and go, a connection delivers the bytes that were written, in order, and then its end.
@@ -13,7 +15,7 @@ func TestStreamSurvivesChangesOfItsLink(t *testing.T) {
 	rules := []string{
 		"cut m %s", "cut-one-way m %s", "cut-one-way %s m", "delay m %s 1ms", "delay-one-way %s m 2ms", "drop m %s 0.01",
 	}
-	for _, from := range []string{"r", ClientEnd} {
+	for _, from := range []string{"r", rule.ClientEnd} {
 		for seed := range uint64(12) {
 			t.Run(fmt.Sprintf("%s/%d", from, seed), func(t *testing.T) {
 				onBothNetworks(t, func(t *testing.T, f *Fabric) {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"redislab/lab/clock"
+	"redislab/lab/netfault/rule"
 )
 
 // Net is the network as one node sees it. It can be used as Net in node.Config.
@@ -154,7 +155,7 @@ func (f *Fabric) dialTCP(ctx context.Context, from string, to addrOwner, ap neti
 		return nil, err
 	}
 	forget := func() { f.forgetDial(local) }
-	if IsClient(from) || from == LabEnd {
+	if rule.IsClient(from) || from == LabEnd {
 		// The accepting end handles both directions. The deadlines of this end are set by its user, on the machine's time.
 		return &clientConn{TCPConn: inner, forgetDial: forget}, nil
 	}
@@ -202,7 +203,7 @@ func (l *listener) Accept() (net.Conn, error) {
 	from := f.endDialingFrom(inner.RemoteAddr())
 	class := f.classOf(f.ownerOf(l.Addr().String()), from)
 	in, out := f.link(from, l.nodeID, class), (*link)(nil)
-	if IsClient(from) || from == LabEnd {
+	if rule.IsClient(from) || from == LabEnd {
 		out = f.link(l.nodeID, from, class)
 	}
 	c := f.wrapConn(inner.(*net.TCPConn), in, out, nil)
@@ -230,5 +231,5 @@ func (f *Fabric) endDialingFrom(remote net.Addr) string {
 			return from
 		}
 	}
-	return ClientEnd
+	return rule.ClientEnd
 }

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"redislab/lab/netfault/rule"
 )
 
 // Heard is bytes that have arrived over a link.
@@ -22,17 +24,17 @@ type Stream struct {
 
 // tapped is what both ends of a connection share for the taps.
 type tapped struct {
-	class  Class
+	class  rule.Class
 	states sync.Map // see StateOf
 }
 
 // newStream returns the direction of a new connection that leads from its dialling end.
-func newStream(class Class) Stream { return Stream{conn: &tapped{class: class}} }
+func newStream(class rule.Class) Stream { return Stream{conn: &tapped{class: class}} }
 
 func (s Stream) opposite() Stream { return Stream{s.conn, !s.isReply} }
 
 // Class returns the class of the stream's link.
-func (s Stream) Class() Class { return s.conn.class }
+func (s Stream) Class() rule.Class { return s.conn.class }
 
 // IsReply reports whether the stream leads to the end that has opened the connection.
 func (s Stream) IsReply() bool { return s.isReply }
@@ -48,13 +50,13 @@ func StateOf[T, Owner any](s Stream, owner *Owner) *T {
 }
 
 type tap struct {
-	class   Class
+	class   rule.Class
 	receive func(Heard)
 }
 
 // Tap calls hear with everything that arrives over links of a class, until stop is called. The bytes of one stream come in order. Whoever
 // reads or writes them waits until hear returns.
-func (f *Fabric) Tap(class Class, hear func(Heard)) (stop func()) {
+func (f *Fabric) Tap(class rule.Class, hear func(Heard)) (stop func()) {
 	t := &tap{class, hear}
 	f.updateTaps(func(taps []*tap) []*tap { return append(taps, t) })
 	return func() {
@@ -83,7 +85,7 @@ func (f *Fabric) notifyTaps(l *link, s Stream, data []byte) {
 		return
 	}
 	for _, t := range taps {
-		if t.class == AnyClass || t.class == l.class {
+		if t.class == rule.AnyClass || t.class == l.class {
 			t.receive(Heard{At: f.clock.Now(), From: l.from, To: l.to, Stream: s, Data: data})
 		}
 	}

@@ -9,11 +9,12 @@ import (
 	"time"
 
 	"redislab/lab/clock"
+	"redislab/lab/netfault/rule"
 	"redislab/node/testset"
 )
 
 // recordTap records what a tap hears, one line for each stream.
-func recordTap(f *Fabric, class Class) (heard func() string, stop func()) {
+func recordTap(f *Fabric, class rule.Class) (heard func() string, stop func()) {
 	var mu sync.Mutex
 	var order []Stream
 	text := map[Stream]string{}
@@ -38,12 +39,12 @@ func recordTap(f *Fabric, class Class) (heard func() string, stop func()) {
 }
 
 func TestTapSeesTraffic(t *testing.T) {
-	for _, from := range []string{"r", ClientEnd} {
+	for _, from := range []string{"r", rule.ClientEnd} {
 		onBothNetworks(t, func(t *testing.T, f *Fabric) {
 			p := connect(t, f, from, "m")
 			class := f.classOf(addrOwner{nodeID: "m"}, from)
 			heard, stop := recordTap(f, class)
-			others, stopOthers := recordTap(f, Bus)
+			others, stopOthers := recordTap(f, rule.Bus)
 			defer stopOthers()
 			send(t, p.dialed, "ping")
 			wantReceived(t, p.accepted, "ping")
@@ -74,8 +75,8 @@ func TestTapSeesProxiedTraffic(t *testing.T) {
 	testset.NeedAddress(t, "127.0.0.9")
 	f := New(clock.Wall{}, 1)
 	p, inner, public := startProxy(t, f)
-	f.Register("m", public, Bus)
-	heard, stop := recordTap(f, Bus)
+	f.Register("m", public, rule.Bus)
+	heard, stop := recordTap(f, rule.Bus)
 	defer stop()
 	f.RegisterSource("r", "127.0.0.9")
 	process := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 9)}}

@@ -9,6 +9,7 @@ import (
 
 	"redislab/lab/clock"
 	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
 )
 
 func TestDialWithoutWaitingTakesNoTime(t *testing.T) {
@@ -16,7 +17,7 @@ func TestDialWithoutWaitingTakesNoTime(t *testing.T) {
 		f := netfault.NewMemory(clock.Wall{}, 1)
 		defer f.Close()
 		cut, err := f.Reserve("m", 0)
-		if err = errors.Join(err, f.Apply(netfault.Rule{Kind: netfault.Cut, From: "client", To: "m"})); err != nil {
+		if err = errors.Join(err, f.Apply(rule.Rule{Kind: rule.Cut, From: "client", To: "m"})); err != nil {
 			t.Fatal(err)
 		}
 		vacant, _ := f.Reserve("r", 0)

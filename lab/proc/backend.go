@@ -16,6 +16,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/clock"
 	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/node/product"
@@ -228,7 +229,7 @@ func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance
 		}
 	}
 	if spec.Role == lab.SentinelRole {
-		b.fabric.RegisterDialer(spec.ID, netfault.Sentinel)
+		b.fabric.RegisterDialer(spec.ID, rule.Sentinel)
 	}
 	file, parse := eventsFile(spec), parseNodeEvent
 	if b.isRealRedis {

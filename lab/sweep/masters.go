@@ -7,7 +7,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/internal/lists"
-	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
@@ -111,7 +111,7 @@ func (h hit) awaitRecovery() error {
 	h.letOthersRun()
 	return h.waitUntil(h.lookInterval(), h.maxRecoveryTime(), func(v lab.View) []say.Text {
 		isDown := func(n lab.NodeView) bool { return n.State != lab.StateUp }
-		isCut := func(f lab.Fault) bool { return f.Kind == netfault.Cut }
+		isCut := func(f lab.Fault) bool { return f.Kind == rule.Cut }
 		if slices.ContainsFunc(v.Nodes, isDown) || slices.ContainsFunc(v.Faults, isCut) {
 			return h.whyNotServing(v) // the test's own faults stay, so the lab may never be ready
 		}

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/node/why"
@@ -127,7 +127,7 @@ func formatVerbs(s string) string {
 // Everything that has a name in the code needs a word in both languages. This test finds new names
 // without one.
 func TestEveryEnumValueHasText(t *testing.T) {
-	for _, c := range netfault.Classes() {
+	for _, c := range rule.Classes() {
 		if i18n.TrafficClassNames[c].Incomplete() {
 			t.Errorf("class %s has %#v, want both languages", c, i18n.TrafficClassNames[c])
 		}

@@ -8,7 +8,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
-	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
 )
 
 // WaitForSync returns a line for pitfalls: it gives a replica the time to copy its master.
@@ -74,8 +74,8 @@ const ProbeKey = "beat"
 // CutOf matches the event of a cut that blocks replication between two nodes, in either direction.
 func CutOf(a, b string) expect.Match {
 	return func(e lab.Event) bool {
-		f, err := netfault.ParseRule(e.Text)
-		if e.Kind != lab.EventFault || err != nil || f.Kind != netfault.Cut {
+		f, err := rule.ParseRule(e.Text)
+		if e.Kind != lab.EventFault || err != nil || f.Kind != rule.Cut {
 			return false
 		}
 		return f.Touches(a, b, lab.ReplicationLink) || f.Touches(b, a, lab.ReplicationLink)

@@ -7,7 +7,7 @@ import (
 
 	"redislab/lab/backend"
 	"redislab/lab/internal/meter"
-	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
 )
 
 // Table holds the answers in force, oldest first.
@@ -19,7 +19,7 @@ type Table struct {
 
 // Rule is an answer in force.
 type Rule struct {
-	Node           string `json:"node"` // or netfault.AnyNode
+	Node           string `json:"node"` // or rule.AnyNode
 	backend.Answer `json:"answer"`
 
 	meter *meter.Meter // counts the commands that it has met; nil in a restored rule
@@ -76,7 +76,7 @@ func (s *Table) TakeMatching(node, command string, hasKey func(pattern string) b
 	defer s.mu.Unlock()
 	for i := range s.rules {
 		r := &s.rules[i]
-		if r.Node != netfault.AnyNode && r.Node != node || r.To != "" && r.To != command || r.Key != "" && !hasKey(r.Key) {
+		if r.Node != rule.AnyNode && r.Node != node || r.To != "" && r.To != command || r.Key != "" && !hasKey(r.Key) {
 			continue
 		}
 		found := r.Answer

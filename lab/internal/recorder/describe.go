@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"redislab/lab/message"
-	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
 	"redislab/lab/secret"
 	"redislab/node/resp"
@@ -66,7 +66,7 @@ func (f frame) words() (words []string) {
 func withoutPassword(h message.Header, f frame) []string {
 	words := f.words()
 	isHarmless := f.is("config", "rewrite") || f.is("client", "kill") || f.is("script", "kill")
-	isUnknown := h.Link == netfault.Sentinel && h.Kind == message.Other && !isHarmless
+	isUnknown := h.Link == rule.Sentinel && h.Kind == message.Other && !isHarmless
 	if len(words) > 1 && (f.is("auth") || f.is("hello") || isUnknown) {
 		return []string{words[0], secret.Hidden}
 	}

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"redislab/lab/message"
-	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
 )
 
 // dialogue matches the replies on a RESP connection with their requests, and notices repeats.
@@ -52,9 +52,9 @@ func (r *Recorder) readFrame(d *dialogue, h message.Header, f frame) {
 	r.deliver(h, func() message.Message { return describeFrame(h, f, r.names) })
 }
 
-func (d *dialogue) kindOfRequest(link netfault.Class, f frame) message.Kind {
+func (d *dialogue) kindOfRequest(link rule.Class, f frame) message.Kind {
 	kind := kindFromDataNode(f)
-	if link == netfault.Sentinel {
+	if link == rule.Sentinel {
 		kind = kindFromSentinel(f)
 	}
 	last := len(d.unanswered) - 1
@@ -106,11 +106,11 @@ func kindFromSentinel(f frame) message.Kind {
 	return message.LeaderVote
 }
 
-func (d *dialogue) kindOfReply(link netfault.Class, f frame) message.Kind {
+func (d *dialogue) kindOfReply(link rule.Class, f frame) message.Kind {
 	switch {
 	case f.isSnapshot:
 		return message.Snapshot
-	case link == netfault.Replication && f.isArray:
+	case link == rule.Replication && f.isArray:
 		return kindInStream(f)
 	case f.is("message", helloChannel):
 		return message.HelloDelivery

@@ -12,6 +12,7 @@ import (
 	"redislab/lab/backend"
 	"redislab/lab/message"
 	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
 )
 
@@ -34,7 +35,7 @@ func newRecorder() *Recorder {
 // connection tells a command from a value that looks like one.
 func FromStart(wire backend.Wiretap) *Recorder {
 	r := newRecorder()
-	for _, class := range []netfault.Class{netfault.Replication, netfault.Sentinel, netfault.Bus} {
+	for _, class := range []rule.Class{rule.Replication, rule.Sentinel, rule.Bus} {
 		wire.Tap(class, r.hear) // the taps end with the lab
 	}
 	return r
@@ -44,7 +45,7 @@ func FromStart(wire backend.Wiretap) *Recorder {
 func JoinBus(wire backend.Wiretap, l message.Listener) (stop func()) {
 	r := newRecorder()
 	r.isLate = true
-	stopListening, removeTap := r.Listen(l), wire.Tap(netfault.Bus, r.hear)
+	stopListening, removeTap := r.Listen(l), wire.Tap(rule.Bus, r.hear)
 	return func() {
 		removeTap()
 		stopListening()
@@ -107,12 +108,12 @@ func (r *Recorder) read(c *connection, h message.Header, data []byte) {
 		h.IsRepeat = true
 	case isFirst && (data[0] == tlsHandshake || data[0] == tlsAlert):
 		d.unreadable = say.Textf("this link uses TLS, so the lab can't read it", "这条连接使用 TLS 加密，实验环境无法读取")
-	case h.Link == netfault.Bus:
+	case h.Link == rule.Bus:
 		h.IsReply = false
 		err = r.readPackets(&d.packets, h, data)
 	default:
 		d.frames.hasCommands = !h.IsReply
-		d.frames.hasSnapshots = h.IsReply && h.Link == netfault.Replication
+		d.frames.hasSnapshots = h.IsReply && h.Link == rule.Replication
 		err = d.frames.split(data, func(f frame) { r.readFrame(&c.dialogue, h, f) })
 	}
 	if err != nil {

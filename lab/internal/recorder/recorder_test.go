@@ -11,7 +11,7 @@ import (
 	"unicode"
 
 	"redislab/lab/message"
-	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
 	"redislab/node/cluster/bus"
 	"redislab/node/slot"
@@ -21,13 +21,13 @@ import (
 // testLink is one connection that a has opened to b.
 type testLink struct {
 	recorder *Recorder
-	class    netfault.Class
+	class    rule.Class
 	conn     connection
 	lines    []string
 	lang     say.Lang
 }
 
-func newLink(class netfault.Class) *testLink {
+func newLink(class rule.Class) *testLink {
 	l := &testLink{recorder: newRecorder(), class: class, lang: say.En}
 	l.recorder.Listen(l)
 	return l
@@ -147,8 +147,8 @@ func busTurns() []turn {
 
 // forEachDialogue calls test with many seeds.
 func forEachDialogue(t *testing.T, test func(*testing.T, *testLink, []turn, *rand.Rand)) {
-	dialogues := map[netfault.Class][]turn{
-		netfault.Replication: replicationTurns(), netfault.Sentinel: sentinelTurns(), netfault.Bus: busTurns(),
+	dialogues := map[rule.Class][]turn{
+		rule.Replication: replicationTurns(), rule.Sentinel: sentinelTurns(), rule.Bus: busTurns(),
 	}
 	for class, turns := range dialogues {
 		t.Run(string(class), func(t *testing.T) {
@@ -204,7 +204,7 @@ func TestChineseSummariesKeepTheWordsOfTheWire(t *testing.T) {
 		{packet(bus.Packet{Type: bus.AuthAck, Sender: idA, CurrentEpoch: 7}), "vote: a → b  FAILOVER_AUTH_ACK 纪元 7"},
 		{packet(publish), "publish: a → b  PUBLISH epoch master"},
 	}
-	l := newLink(netfault.Bus)
+	l := newLink(rule.Bus)
 	l.lang = say.Zh
 	for _, turn := range turns {
 		l.send(turn.isReply(), turn.data)
@@ -244,7 +244,7 @@ func TestInlineCommandsAndTheDualChannel(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			for seed := range uint64(50) {
-				l := newLink(netfault.Replication)
+				l := newLink(rule.Replication)
 				l.play(turns, rand.New(rand.NewPCG(seed, 0)))
 				l.wantFirst(t, turns)
 			}
@@ -271,7 +271,7 @@ func TestDamageKeepsEarlierMessagesAndPrintsNoControls(t *testing.T) {
 
 func TestNothingIsGuessedOnAnUnreadableLink(t *testing.T) {
 	for first, why := range map[string]string{"\x16\x03\x01": "TLS", "*no such protocol\r\n": "any further"} {
-		for class, next := range map[netfault.Class]string{netfault.Bus: busTurns()[0].data, netfault.Sentinel: "+OK\r\n"} {
+		for class, next := range map[rule.Class]string{rule.Bus: busTurns()[0].data, rule.Sentinel: "+OK\r\n"} {
 			l := newLink(class)
 			l.send(false, first)
 			l.send(false, next)
@@ -283,7 +283,7 @@ func TestNothingIsGuessedOnAnUnreadableLink(t *testing.T) {
 }
 
 func TestALateRecorderFindsTheNextPacket(t *testing.T) {
-	l, turns := newLink(netfault.Bus), busTurns()
+	l, turns := newLink(rule.Bus), busTurns()
 	l.recorder.isLate = true
 	l.send(false, turns[2].data[100:]+turns[0].data)
 	l.wantFirst(t, turns[:1])
@@ -293,14 +293,14 @@ func TestMemoryIsBounded(t *testing.T) {
 	const size = 100 << 20
 	header := packet(bus.Packet{Type: bus.Publish, Sender: idA})
 	for _, c := range []struct {
-		class                  netfault.Class
+		class                  rule.Class
 		begin, unit, end, want string
 	}{
-		{netfault.Replication, fmt.Sprintf("$%d\r\n", size), "x", "", "snapshot, 104857600 bytes"},
-		{netfault.Replication, "$EOF:" + idA + "\r\n", "x", idA, "snapshot, 104857600 bytes"},
-		{netfault.Replication, fmt.Sprintf("*2\r\n$3\r\nDEL\r\n$%d\r\n", size), "x", "\r\n", "DEL xxx"},
-		{netfault.Replication, "", command("SET", "k", strings.Repeat("v", 100)), command("DEL", "last"), "DEL last"},
-		{netfault.Bus, "RCmb\x06\x40\x00\x10" + header[8:16], "x", busTurns()[0].data, "MEET"},
+		{rule.Replication, fmt.Sprintf("$%d\r\n", size), "x", "", "snapshot, 104857600 bytes"},
+		{rule.Replication, "$EOF:" + idA + "\r\n", "x", idA, "snapshot, 104857600 bytes"},
+		{rule.Replication, fmt.Sprintf("*2\r\n$3\r\nDEL\r\n$%d\r\n", size), "x", "\r\n", "DEL xxx"},
+		{rule.Replication, "", command("SET", "k", strings.Repeat("v", 100)), command("DEL", "last"), "DEL last"},
+		{rule.Bus, "RCmb\x06\x40\x00\x10" + header[8:16], "x", busTurns()[0].data, "MEET"},
 	} {
 		var (
 			r, conn, log  = newRecorder(), new(connection), new(message.Log)

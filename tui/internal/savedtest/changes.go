@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"redislab/lab"
-	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
 	"redislab/lab/view"
 )
 
@@ -61,7 +61,7 @@ func isReachable(v lab.View, id string) bool {
 
 func isCut(v lab.View, a, b string, class lab.Class) bool {
 	return slices.ContainsFunc(v.Faults, func(f lab.Fault) bool {
-		return f.Kind == netfault.Cut && (f.Touches(a, b, class) || f.Touches(b, a, class))
+		return f.Kind == rule.Cut && (f.Touches(a, b, class) || f.Touches(b, a, class))
 	})
 }
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"redislab/lab"
-	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
 	"redislab/node/resp"
 )
 
@@ -18,7 +18,7 @@ func (w *writer) writeLabCommand(s step) {
 	spec, args := lab.LookupCommand(s.Line)
 	verb, method := spec.Name, spec.Method
 	call := "l.Do(ctx, " + strconv.Quote(s.text()) + ")"
-	switch rule, _ := netfault.ParseRule(s.Line); {
+	switch fault, _ := rule.ParseRule(s.Line); {
 	case method != "" && len(args) == 1 && args[0] == "master":
 		call = "l.Master(t)." + method
 	case method != "" && len(args) == 1 && s.before.Node(args[0]).ID != "":
@@ -34,15 +34,15 @@ func (w *writer) writeLabCommand(s step) {
 			args[i] = "[]string{" + quoted(strings.Split(side, ",")) + "}"
 		}
 		call = "l.Partition(" + strings.Join(args, ", ") + ")"
-	case rule.Class != "" || rule.OneWay:
-	case rule.Kind == netfault.Cut:
-		call = fmt.Sprintf("l.Cut(%q, %q)", rule.From, rule.To)
-	case rule.Kind == netfault.Delay && rule.Delay%time.Millisecond == 0:
-		call = fmt.Sprintf("l.Delay(%q, %q, %d*time.Millisecond)", rule.From, rule.To, rule.Delay.Milliseconds())
-	case rule.Kind == netfault.Drop:
-		call = fmt.Sprintf("l.Drop(%q, %q, %v)", rule.From, rule.To, rule.Probability)
-	case rule.Kind == netfault.Bandwidth:
-		call = fmt.Sprintf("l.Bandwidth(%q, %q, %d)", rule.From, rule.To, rule.Bandwidth)
+	case fault.Class != "" || fault.OneWay:
+	case fault.Kind == rule.Cut:
+		call = fmt.Sprintf("l.Cut(%q, %q)", fault.From, fault.To)
+	case fault.Kind == rule.Delay && fault.Delay%time.Millisecond == 0:
+		call = fmt.Sprintf("l.Delay(%q, %q, %d*time.Millisecond)", fault.From, fault.To, fault.Delay.Milliseconds())
+	case fault.Kind == rule.Drop:
+		call = fmt.Sprintf("l.Drop(%q, %q, %v)", fault.From, fault.To, fault.Probability)
+	case fault.Kind == rule.Bandwidth:
+		call = fmt.Sprintf("l.Bandwidth(%q, %q, %d)", fault.From, fault.To, fault.Bandwidth)
 	}
 	if w.mayBeEmpty(s) {
 		w.code("l.MayBeEmpty(func() { must(t, %s) })", call)

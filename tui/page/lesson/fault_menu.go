@@ -9,7 +9,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/lab"
-	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
 	"redislab/tui/i18n"
 	"redislab/tui/topo"
 )
@@ -143,7 +143,7 @@ func (m *menusModel) askNode(f faultMenuItem, next func(name string) tea.Cmd) te
 		groups = append(groups, c)
 	}
 	if f.Menu.AllNodes && len(nodes) > 1 {
-		groups = append(groups, choiceOf(netfault.AnyNode, i18n.EveryNode.In(lang)))
+		groups = append(groups, choiceOf(rule.AnyNode, i18n.EveryNode.In(lang)))
 	}
 	first := 0
 	if len(nodes) >= len(menuShortcutKeys) {
@@ -164,7 +164,7 @@ const maxNodesForLinkList = 20
 
 // linksFrom lists the links that begin at a node, a zone or a host.
 func (m *menusModel) linksFrom(from string) (links [][2]string) {
-	ends := slices.Concat([]string{netfault.AnyNode, lab.ClientEnd}, m.seen.zoneNames())
+	ends := slices.Concat([]string{rule.AnyNode, lab.ClientEnd}, m.seen.zoneNames())
 	for _, n := range m.seen.view.Nodes {
 		ends = append(ends, n.ID)
 	}
@@ -195,7 +195,7 @@ func (m *menusModel) askTarget(f faultMenuItem) tea.Cmd {
 		return m.askNode(f, func(id string) tea.Cmd { return finish(f.Name + " " + id) })
 	case onIsolatedNode:
 		return m.askNode(f, func(id string) tea.Cmd {
-			return m.askTrafficClass(f, [2]string{id, netfault.AnyNode}, f.Name+" "+id)
+			return m.askTrafficClass(f, [2]string{id, rule.AnyNode}, f.Name+" "+id)
 		})
 	case onLink, onOneWayLink:
 		if len(m.seen.view.Nodes) > maxNodesForLinkList {
@@ -212,8 +212,8 @@ func (m *menusModel) askTarget(f faultMenuItem) tea.Cmd {
 func (m *menusModel) askFaultSize(f faultMenuItem, l [2]string) tea.Cmd {
 	line := f.Name + " " + l[0] + " " + l[1]
 	var choices []choice
-	for _, size := range netfault.Kind(f.Name).Choices() {
-		rule, _ := netfault.ParseRule(line + " " + size) // netfault's own choices are always valid
+	for _, size := range rule.Kind(f.Name).Choices() {
+		rule, _ := rule.ParseRule(line + " " + size) // netfault's own choices are always valid
 		next := func() tea.Cmd { return m.askTrafficClass(f, l, line+" "+size) }
 		choices = append(choices, choice{label: rule.Size(), next: next})
 	}
@@ -235,8 +235,8 @@ func (m *menusModel) askTrafficClass(f faultMenuItem, ends [2]string, line strin
 	for _, c := range between {
 		choices = append(choices, choice{label: names[c], pick: m.runs(line + " " + string(c))})
 	}
-	if slices.Contains(ends[:], netfault.AnyNode) { // clients are an end of their own
-		clients := strings.Replace(line, netfault.AnyNode, lab.ClientEnd, 1)
+	if slices.Contains(ends[:], rule.AnyNode) { // clients are an end of their own
+		clients := strings.Replace(line, rule.AnyNode, lab.ClientEnd, 1)
 		if f.target == onIsolatedNode {
 			clients = "cut " + lab.ClientEnd + " " + ends[0]
 		}
@@ -253,7 +253,8 @@ func (m *menusModel) trafficClasses(ends [2]string) []lab.Class {
 		return nil
 	case m.seen.inCluster():
 		return []lab.Class{lab.ReplicationLink, lab.BusLink}
-	case m.seen.hasSentinels() && slices.Contains(ends[:], netfault.AnyNode) && !slices.ContainsFunc(ends[:], m.seen.isSentinel):
+	case m.seen.hasSentinels() && slices.Contains(ends[:], rule.AnyNode) &&
+		!slices.ContainsFunc(ends[:], m.seen.isSentinel):
 		return []lab.Class{lab.ReplicationLink, lab.SentinelLink}
 	}
 	return nil
@@ -312,7 +313,7 @@ func (m *menusModel) linkEndpoints(f faultMenuItem) [][2]string {
 	}
 	add := func(list *[][2]string, a, b string) {
 		for _, id := range []string{a, b} {
-			if _, planned := master[id]; !planned && id != netfault.AnyNode && id != lab.ClientEnd {
+			if _, planned := master[id]; !planned && id != rule.AnyNode && id != lab.ClientEnd {
 				list = &added
 			}
 		}
@@ -329,7 +330,7 @@ func (m *menusModel) linkEndpoints(f faultMenuItem) [][2]string {
 	}
 	for _, n := range nodes {
 		if m.seen.hasAutoFailover() {
-			add(&used, netfault.AnyNode, n.ID)
+			add(&used, rule.AnyNode, n.ID)
 		}
 		add(&others, lab.ClientEnd, n.ID)
 	}
@@ -355,7 +356,7 @@ func (m *menusModel) linkLabel(f faultMenuItem, l [2]string) string {
 			return i18n.ClientsWord.In(m.common.Lang)
 		case endpointName:
 			return i18n.DiagramEndpoint.In(m.common.Lang)
-		case netfault.AnyNode:
+		case rule.AnyNode:
 			return i18n.EveryNode.In(m.common.Lang)
 		}
 		return end

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"redislab/lab"
-	"redislab/lab/netfault"
+	"redislab/lab/netfault/rule"
 	"redislab/node/event"
 	"redislab/tui/page/lesson"
 )
@@ -189,7 +189,7 @@ func (x *groundTruth) majorityReaches(id string) bool {
 		}
 		voters++
 		cut := slices.ContainsFunc(x.lab.Faults(), func(f lab.Fault) bool {
-			return f.Touches(id, n.ID(), netfault.Bus) || f.Touches(n.ID(), id, netfault.Bus)
+			return f.Touches(id, n.ID(), rule.Bus) || f.Touches(n.ID(), id, rule.Bus)
 		})
 		if x.isRunning(n.ID()) && (n.ID() == id || !cut) {
 			reach++
