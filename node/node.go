@@ -209,9 +209,6 @@ func (n *Node) Done() <-chan struct{} { return n.env.Host.Done() }
 // Err returns why the node ended, nil for an ordinary end. It is valid once Done is closed.
 func (n *Node) Err() error { return n.env.Host.Err() }
 
-// PID returns the ID of the process that the node runs in.
-func (n *Node) PID() int { return os.Getpid() }
-
 // Settings returns the directives in force.
 func (n *Node) Settings() *config.Set { return n.env.Directives }
 
@@ -232,17 +229,8 @@ var ErrInsisted = shutdown.ErrInsisted
 // ErrSimulatedCrash is the error that Err returns after SENTINEL SIMULATE-FAILURE has ended the node. Its exit status is 99.
 var ErrSimulatedCrash = sentinelio.ErrSimulatedCrash
 
-// ClusterView returns what the node knows of its cluster; ok is false if it is in none.
-func (n *Node) ClusterView() (view cluster.View, ok bool) {
-	n.env.Host.Inspect(func() {
-		if n.cluster.Machine() != nil {
-			view, ok = n.cluster.Machine().View(), true
-		}
-	})
-	return view, ok
-}
-
-// VisitClusterView is ClusterView for callers that ask often, see [cluster.Machine.VisitView]. visit must not use the node.
+// VisitClusterView returns what the node knows of its cluster, see [cluster.Machine.VisitView]; ok is false if it is in
+// none. visit must not use the node.
 func (n *Node) VisitClusterView(visit func(n *cluster.NodeView, count int)) (view cluster.View, ok bool) {
 	n.env.Host.Inspect(func() {
 		if n.cluster.Machine() != nil {

@@ -115,9 +115,6 @@ func (e *Encoder) Flush() error {
 	return e.err
 }
 
-// Size returns the number of bytes written, not counting what is still in the buffer.
-func (e *Encoder) Size() int64 { return e.size }
-
 // Close writes the end mark, the checksum and what is in the buffer. It does not close the writer.
 func (e *Encoder) Close() error {
 	e.Append(func(dst []byte, _ *Serializer) []byte { return append(dst, opEOF) })

@@ -123,8 +123,8 @@ func randomFile(t testing.TB, seed uint64, n, most int, o Options) (file []byte,
 	if err := e.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if e.Size() != int64(out.Len()) {
-		t.Fatalf("Size = %d, want %d", e.Size(), out.Len())
+	if e.size != int64(out.Len()) {
+		t.Fatalf("Size = %d, want %d", e.size, out.Len())
 	}
 	return out.Bytes(), want
 }

@@ -344,17 +344,8 @@ func (db *DB) Modified(key []byte) {
 	}
 }
 
-// Scan visits keys from cursor on and returns the next cursor: see Dict.Scan. It skips expired keys.
-func (db *DB) Scan(cursor uint64, fn func(key string, o *Object)) uint64 {
-	return db.table().Scan(cursor, func(n *Entry[Object]) {
-		if !db.Expired(n.Key()) && !db.ks.hides(n.Key()) {
-			fn(n.Key(), &n.Val)
-		}
-	})
-}
-
-// ScanKeys is Scan for the names only, including those of expired keys. In a database that is split by slot, a cursor is
-// slot.Count × the position in a slot + that slot.
+// ScanKeys visits the names of keys from cursor on, including those of expired keys, and returns the next cursor: see
+// Dict.Scan. In a database that is split by slot, a cursor is slot.Count × the position in a slot + that slot.
 func (db *DB) ScanKeys(cursor uint64, fn func(key string)) uint64 {
 	return db.table().Scan(cursor, func(n *Entry[Object]) {
 		if !db.ks.hides(n.Key()) {

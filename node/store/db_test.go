@@ -125,7 +125,7 @@ func TestExpiryModes(t *testing.T) {
 		},
 		"Scan": func(db *DB, _ []byte) (seen bool) {
 			for cursor, first := uint64(0), true; first || cursor != 0; first = false {
-				cursor = db.Scan(cursor, func(string, *Object) { seen = true })
+				cursor = db.ScanKeys(cursor, func(key string) { seen = !db.Expired(key) })
 			}
 			return seen
 		},

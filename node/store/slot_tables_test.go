@@ -54,7 +54,7 @@ func TestSlotKeys(t *testing.T) {
 			t.Fatalf("seed %d: Len is %d, Each listed %d, there are %d keys", seed, db.Len(), listed, total)
 		}
 		db.Flush()
-		if db.Len() != 0 || db.KeysInSlot(1) != 0 || db.Scan(0, nil) != 0 {
+		if db.Len() != 0 || db.KeysInSlot(1) != 0 || db.ScanKeys(0, nil) != 0 {
 			t.Fatal("something is left after Flush")
 		}
 	}
@@ -73,7 +73,7 @@ func TestScanOverSlots(t *testing.T) {
 		seen := map[string]bool{}
 		calls := 0
 		for cursor := uint64(0); cursor != 0 || calls == 0; calls++ {
-			cursor = db.Scan(cursor, func(key string, _ *Object) { seen[key] = true })
+			cursor = db.ScanKeys(cursor, func(key string) { seen[key] = true })
 			for range r.IntN(10) {
 				if i := r.IntN(3000); r.IntN(2) == 0 {
 					db.Put(key("come", i), NewText("v"))
@@ -87,7 +87,7 @@ func TestScanOverSlots(t *testing.T) {
 				t.Fatalf("seed %d: %s was not seen", seed, key("stay", i))
 			}
 		}
-		db.Scan(r.Uint64(), func(string, *Object) {}) // any number is a valid cursor
+		db.ScanKeys(r.Uint64(), func(string) {}) // any number is a valid cursor
 	}
 }
 
