@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"redislab/lab/internal/forward"
+	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
 	"redislab/node/resp"
 )
@@ -26,14 +27,11 @@ type Proxy struct {
 	goroutines     taskGroup
 }
 
-// Forward opens the public address of a node, which itself listens on inner. The Fabric recognizes its own dials, and those of processes
-// by RegisterSource. Everybody else counts as a client.
-func (f *Fabric) Forward(id, public, inner string) (*Proxy, error) {
-	return f.ForwardLosingReplies(id, public, inner, nil)
-}
-
-// ForwardLosingReplies is like Forward, but asks loses about each command of a client, by its name in lower case. If loses returns true,
-// the node gets the command, and the proxy closes the connection when the reply comes.
+// ForwardLosingReplies opens the public address of a node, which itself listens on inner. The Fabric recognizes its own
+// dials, and those of processes by RegisterSource. Everybody else counts as a client.
+//
+// Unless loses is nil, the proxy asks it about each command of a client, by its name in lower case. If loses returns
+// true, the node gets the command, and the proxy closes the connection when the reply comes.
 func (f *Fabric) ForwardLosingReplies(id, public, inner string, loses func(command string) bool) (*Proxy, error) {
 	l := f.takeReservedListener(public)
 	if l == nil {
@@ -92,7 +90,8 @@ func (p *Proxy) serve(accepted *net.TCPConn, remote net.Addr) {
 	}
 	source := netip.AddrFrom4([4]byte{127, 0, 0, 1})
 	// For nodes without an IP of their own, the host only serves to recognize them. The host of a client in another container cannot be dialled from.
-	if host := remote.(*net.TCPAddr).AddrPort().Addr().Unmap(); IsClient(from) && host.IsLoopback() || isPoolAddr(host) {
+	host := remote.(*net.TCPAddr).AddrPort().Addr().Unmap()
+	if rule.IsClient(from) && host.IsLoopback() || isPoolAddr(host) {
 		source = host
 	}
 	node, err := f.dialNode(p.ctx, source, p.targetAddr)
@@ -105,7 +104,7 @@ func (p *Proxy) serve(accepted *net.TCPConn, remote net.Addr) {
 		_ = node.Close()   // both are closed again below
 	})
 	defer stop()
-	if p.losesReply != nil && IsClient(from) {
+	if p.losesReply != nil && rule.IsClient(from) {
 		forward.Join(client, &replyLoser{halfCloser: node, loses: p.losesReply, commands: resp.Reader{Limits: resp.DefaultLimits()}})
 		return
 	}

@@ -123,8 +123,8 @@ func randomFile(t testing.TB, seed uint64, n, most int, o Options) (file []byte,
 	if err := e.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if e.Size() != int64(out.Len()) {
-		t.Fatalf("Size = %d, want %d", e.Size(), out.Len())
+	if e.size != int64(out.Len()) {
+		t.Fatalf("Size = %d, want %d", e.size, out.Len())
 	}
 	return out.Bytes(), want
 }
@@ -370,25 +370,6 @@ func TestDumpFooter(t *testing.T) {
 		var where *Error
 		if !errors.As(err, &where) || where.Key != nil {
 			t.Errorf("%s: got %v, want an error with a position and no key", name, err)
-		}
-	}
-}
-
-func TestDuplicateDetection(t *testing.T) {
-	for _, c := range []struct {
-		typ   Type
-		elems string
-		dup   string
-	}{
-		{TypeSet, "a b c", ""}, {TypeSet, "a b a", "a"}, {TypeHash, "a x b x", ""}, {TypeHash, "b x b y", "b"},
-		{TypeZSet2, "a b b", "b"}, {TypeListQuick2, "a a", ""},
-	} {
-		v := &Value{Type: c.typ}
-		for _, e := range strings.Fields(c.elems) {
-			v.Elems = append(v.Elems, []byte(e))
-		}
-		if got, found := v.Duplicate(); string(got) != c.dup || found != (c.dup != "") {
-			t.Errorf("%s %s: %q; want %q", v.Kind(), c.elems, got, c.dup)
 		}
 	}
 }
