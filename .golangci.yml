@@ -18,6 +18,9 @@ linters:
       # These tests discard errors on purpose, to see what the lab does about that.
       - path: ^(lab/inproc/(strict|loan)|docker/same_verdicts)_test\.go$
         linters: [errcheck]
+      # These files are frozen copies of a released manual's examples.
+      - path: ^\.ci/promise/(fragments|guide|linked_files|shared_lab|simulated)_test\.go$
+        linters: [errcheck, lll]
 issues:
   max-issues-per-linter: 0
   max-same-issues: 0

@@ -59,7 +59,7 @@ ARGS ?=
 
 # Where Go code is, and its packages: ./... leaves out folders that begin with a dot.
 CODE = $(wildcard lab node exercises tui docker .ci)
-PACKAGES = ./... ./.ci ./.ci/dist ./.ci/testmodule
+PACKAGES = ./... ./.ci ./.ci/dist ./.ci/promise ./.ci/testmodule
 
 # The packages that the test targets take instead of all: make test PKG=./node/slot. Plain go test works too, but it lacks the flags above,
 # and so compiles everything again.
@@ -75,7 +75,7 @@ RACE_SAMPLE = $(filter ./node/%,$(RACE_PACKAGES)) ./lab/inproc ./lab ./exercises
 	$(addprefix ./lab/,clock control miniredis netfault proc) \
 	$(addprefix ./lab/internal/,balancer eventlog forward gateway ledger lifetime load tap traffic)
 # These tests of package lab play many similar scenarios, or only read the sources.
-RACE_SWEEPS = ^Test(SeededScenariosRepeat|PassMustBeEarned|EveryExpectation|ReleasedNames|Boundaries)
+RACE_SWEEPS = ^Test(SeededScenariosRepeat|PassMustBeEarned|EveryExpectation|Boundaries)
 
 .PHONY: help lab practice containers test test-all test-release one-address findings picture screens lint check manifests race race-sample bench compat lives explore fuzz mutants program build image systems dist module export test-module release
 .DEFAULT_GOAL := help
