@@ -89,6 +89,21 @@ func TestPages(t *testing.T) {
 	}
 }
 
+// TestReleasedExamples runs the Go examples as the last release's pages had them. Package .ci/promise has the others.
+func TestReleasedExamples(t *testing.T) {
+	testset.Release.Only(t) // each example compiles a program and starts containers
+	skipWithoutEngine(t)
+	const page = "testdata/released-examples.txt"
+	for _, e := range []pageExample{
+		{page: page, name: "failover", mark: "TestFailoverInContainers", run: runFailoverExample},
+		{page: page, name: "cluster", mark: "docker.RunCluster(", run: runClusterExample},
+		{page: page, name: "shared", mark: "func TestMain(", run: runSharedExample},
+		{page: page, name: "service", mark: `"my-service"`, run: runServiceExample},
+	} {
+		t.Run(e.name, func(t *testing.T) { e.run(t, e.block(t)) })
+	}
+}
+
 // goExampleFile is a user's test around an example. The test's own lines follow the example, and may use its variables.
 const goExampleFile = `package shop
 
