@@ -1,7 +1,7 @@
 // Package node is a Redis-compatible server. It wires together sub-packages that are largely independent of each other, and implements
 // everything that clients, masters and replicas can observe.
 //
-//	n, err := node.Start(ctx, node.Config{Args: []string{"--port", "0", "--bind", "127.0.0.1"}})
+//	n, err := node.Start(ctx, node.Config{Args: []string{"--port", "0", "--bind", "127.0.0.1"}, AnyPort: true})
 //	if err != nil { … }
 //	defer n.Kill()
 //	fmt.Println(n.Addr())
