@@ -59,7 +59,7 @@ ARGS ?=
 
 # Where Go code is, and its packages: ./... leaves out folders that begin with a dot.
 CODE = $(wildcard lab node exercises tui docker .ci)
-PACKAGES = ./... ./.ci ./.ci/dist ./.ci/repo ./.ci/testmodule
+PACKAGES = ./... ./.ci ./.ci/dist ./.ci/promise ./.ci/repo ./.ci/testmodule
 
 # The packages that the test targets take instead of all: make test PKG=./node/slot. Plain go test works too, but it lacks the flags above,
 # and so compiles everything again.
