@@ -46,7 +46,7 @@ import (
 //
 //	is[func(int) string](lab.KeyIn)              // a function, constant or variable
 //	is[func() error](new(lab.Node).Kill)         // a field, or a method of a pointer
-//	is[func(kit.Text) bool](kit.Text.Empty)      // a method of a value
+//	is[func(kit.Text) string](kit.Text.String)   // a method of a value
 //	_ = new(lab.Overload)                        // a type that has no other line
 //
 // Import only packages that the manual shows. If a type has no name in them, use the value as a user would.
@@ -425,7 +425,6 @@ func _() {
 	is[func(*testing.T, func(testing.TB) lab.Backend, []kit.Exercise)](kit.TestPitfalls)
 	is[func(*testing.T, func(testing.TB) lab.Backend, []kit.Exercise) kit.Answers](kit.TestSim)
 	is[func(*testing.T, func(testing.TB) lab.Backend, []kit.Exercise, ...kit.Mode) kit.Answers](kit.TestSimIn)
-	is[func(kit.Text) bool](kit.Text.Empty)
 	is[func(kit.Text, kit.Lang) string](kit.Text.In)
 	is[func(kit.Text) bool](kit.Text.Incomplete)
 	is[func(kit.Text) string](kit.Text.String)

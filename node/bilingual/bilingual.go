@@ -30,8 +30,3 @@ func (t Text) String() string { return t.En }
 
 // Incomplete reports whether a language is missing.
 func (t Text) Incomplete() bool { return t.En == "" || t.Zh == "" }
-
-// Empty reports whether a language is missing.
-//
-// Deprecated: Use [Text.Incomplete].
-func (t Text) Empty() bool { return t.Incomplete() }

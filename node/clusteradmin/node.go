@@ -1,6 +1,5 @@
 // Package clusteradmin administers a cluster of any Redis as a client: it plans the layout, joins and removes nodes, and moves slots.
 // redis-cli --cluster, redislab-node --create-cluster and the lab share it, each with its own connections and way of waiting.
-// It is not part of the released API.
 //
 //	m := clusteradmin.Migration{From: a, To: b, Slots: []int{7}}
 //	err := m.Open(ctx)

@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// Grep is a grep, head or tail in a pipeline. The lab's Shell has made its name part of the released API.
+// Grep is a grep, head or tail in a pipeline.
 type Grep struct{ stage stage }
 
 // stage is what one of these programs does with its arguments.
