@@ -14,13 +14,6 @@ import (
 	"redislab/node/version"
 )
 
-// The limits of the input.
-const (
-	MaxBytes   = reading.MaxBytes   // 4 GB: of all files, after decompression
-	MaxFiles   = reading.MaxFiles   // 10,000
-	MaxEntries = reading.MaxEntries // 60,000: beyond it, the busiest log loses its older half
-)
-
 // The lines that mark the files of collect and watch.
 const (
 	// CollectedHeader begins a file with the replies of one node. The addresses at which other nodes know that node

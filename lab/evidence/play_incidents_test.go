@@ -14,8 +14,11 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/evidence"
+	"redislab/lab/internal/kinds"
 	"redislab/lab/view"
 )
+
+const rulePromotion = string(kinds.Promotion)
 
 // incident is what real servers left behind, and what was done to them.
 type incident struct {
@@ -202,7 +205,9 @@ func (p *player) block(rule string) {
 	case rule == view.RuleNotAgreed || rule == view.RuleNoQuorum:
 		p.await(func(w *view.WatchView) bool { return w.SDown && (rule == view.RuleNoQuorum || w.Usable < w.Quorum) })
 	default:
-		p.awaitAbort(map[string]string{view.RuleNoMajority: "not-elected", view.RuleNoReplica: "no-good-slave", evidence.RulePromotion: "slave-timeout"}[rule], 1)
+		p.awaitAbort(map[string]string{
+			view.RuleNoMajority: "not-elected", view.RuleNoReplica: "no-good-slave", rulePromotion: "slave-timeout",
+		}[rule], 1)
 	}
 }
 
@@ -256,7 +261,7 @@ func (p *player) setPriority(priority int) {
 
 func (p *player) refusePromotion() {
 	p.must(p.MustNode("node-2").Do(p.Context(), "ACL", "SETUSER", "default", "-slaveof", "-replicaof").Err())
-	p.block(evidence.RulePromotion)
+	p.block(rulePromotion)
 }
 
 // killDuringTilt pauses two or all three sentinels until they enter TILT mode. The failover begins when that ends, 30 s later.

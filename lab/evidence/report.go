@@ -201,10 +201,6 @@ const (
 	Unknown   Outcome = "unknown"   // the evidence ends, or lacks the log that would tell
 )
 
-// RulePromotion is the rule of a Sentinel failover whose chosen replica never became a master. The other rules are
-// those of package view.
-const RulePromotion = "promotion"
-
 // Failover is a master's failure or planned replacement.
 type Failover struct {
 	Name    string  `json:"name,omitempty"` // that sentinels know the master by; "" in a cluster

@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"redislab/lab/evidence"
+	"redislab/lab/evidence/internal/reading"
 	"redislab/lab/internal/lists"
 	"redislab/node/testset"
 )
@@ -132,7 +133,7 @@ func TestTooLargeIsRefusedUnread(t *testing.T) {
 	}
 	name := filepath.Join(t.TempDir(), "big.log")
 	check(t, os.WriteFile(name, []byte(expand(attempt)), 0o600))
-	check(t, os.Truncate(name, evidence.MaxBytes+1))
+	check(t, os.Truncate(name, reading.MaxBytes+1))
 	var in evidence.Input
 	if err := in.AddPaths(name); err == nil || !strings.Contains(err.Error(), "larger than 4 GB") {
 		t.Errorf("error %v, want one that states the limit", err)
@@ -151,11 +152,13 @@ func endlessLog(attempts int) io.Reader {
 func TestLongLogKeepsItsEnd(t *testing.T) {
 	testset.All.Only(t)
 	var in evidence.Input
-	check(t, in.Add("s.log", endlessLog(evidence.MaxEntries/4)))
+	check(t, in.Add("s.log", endlessLog(reading.MaxEntries/4)))
 	r, err := in.Explain()
 	check(t, err)
 	isTrimmed := slices.ContainsFunc(r.Unknowns, func(f evidence.Finding) bool { return f.Kind == "trimmed" })
-	if len(r.Timeline) > evidence.MaxEntries || !isTrimmed || r.Failovers[len(r.Failovers)-1].Outcome != evidence.Replaced {
-		t.Errorf("%d entries and %q, want at most %d, a note, and the failover at the end", len(r.Timeline), summary(r), evidence.MaxEntries)
+	last := lists.Last(r.Failovers)
+	if len(r.Timeline) > reading.MaxEntries || !isTrimmed || last.Outcome != evidence.Replaced {
+		t.Errorf("%d entries and %q, want at most %d, a note, and the failover at the end",
+			len(r.Timeline), summary(r), reading.MaxEntries)
 	}
 }

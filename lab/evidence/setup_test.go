@@ -123,22 +123,6 @@ func TestLogHeaderGivesZoneAndAddress(t *testing.T) {
 	}
 }
 
-func TestFileOfARunningMaster(t *testing.T) {
-	for text, want := range map[string]string{
-		"appendonly yes\n# replicaof <masterip> <masterport>": "",
-		"appendonly yes\n# replicaof 127.0.0.1 6379":          "commented-master",
-		"requirepass x":               "no-password",
-		"requirepass x\nmasterauth x": "",
-	} {
-		f := evidence.ParseConfigFile("redis.conf", time.Time{}, text)
-		commented, _ := f.CheckMaster("FILE")
-		locked, _ := f.CheckReturn("FILE")
-		if got := commented.Kind + locked.Kind; got != want {
-			t.Errorf("%q: %q, want %q", text, got, want)
-		}
-	}
-}
-
 func TestCheckStart(t *testing.T) {
 	written := time.Date(2026, 3, 3, 10, 0, 0, 0, time.UTC)
 	running := evidence.ParseConfigFile("/lab/7001/redis.conf", written, "port 7001\ncluster-enabled yes")

@@ -9,7 +9,6 @@ import (
 	"redislab/lab/evidence/internal/reading"
 	"redislab/lab/evidence/internal/rules"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/kinds"
 	"redislab/lab/internal/lineends"
 	"redislab/lab/internal/runbook"
 	"redislab/lab/say"
@@ -143,15 +142,4 @@ func (f *ConfigFile) AskIfStarted(names []string) Finding {
 		Kind: UnusedFile, Tense: Latent, IsOpen: true, Lesson: "replication/start-all",
 		Text: textf("None of your nodes runs with %s yet.", "你的节点中还没有使用 %s 运行的。", listed), Fix: fix,
 	}
-}
-
-// CheckMaster returns why a node that runs with the file is a master, if the file shows that it was meant to be a
-// replica.
-func (f *ConfigFile) CheckMaster(name string) (Finding, bool) {
-	return publishIfFound(rules.JudgeMasterFile(f.named(name), kinds.CommentedMaster))
-}
-
-// CheckReturn returns why a master that runs with the file couldn't follow its successor after a failover.
-func (f *ConfigFile) CheckReturn(name string) (Finding, bool) {
-	return publishIfFound(rules.JudgeMasterFile(f.named(name), kinds.NoPassword))
 }

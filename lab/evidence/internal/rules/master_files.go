@@ -3,7 +3,6 @@ package rules
 import (
 	"redislab/lab/evidence/internal/state"
 	"redislab/lab/internal/kinds"
-	"redislab/lab/internal/lists"
 	"redislab/lab/internal/runbook"
 	"redislab/lab/say"
 	"redislab/lab/view"
@@ -59,11 +58,4 @@ func (t inMasterFile) matches(st *state.State, r *rule) []match {
 		m.advice = &r.advice // no short cure may replace it
 		return m, ok && n != nil && t.matters(st, n)
 	}).matches(st, r)
-}
-
-// JudgeMasterFile returns a file's flaw of one kind, whichever node runs with the file.
-func JudgeMasterFile(f state.ConfigFile, kind kinds.Kind) (Finding, bool) {
-	r := lists.First(masterFileRules, func(r rule) bool { return r.kind == kind })
-	m, ok := r.test.(inMasterFile).flaw(f)
-	return findingOf(new(state.State), &r, m, false, nil), ok
 }
