@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"redislab/lab/evidence/internal/address"
-	"redislab/lab/evidence/internal/quote"
 	"redislab/lab/evidence/internal/rules"
 	"redislab/lab/evidence/internal/state"
 	"redislab/lab/internal/lists"
@@ -39,10 +38,10 @@ func (k nameKinds) addHost(host string) {
 }
 
 func (k nameKinds) addQuoted(q state.Quote) {
-	for _, m := range hostPattern.FindAllStringSubmatch(quote.Text(q), -1) {
+	for _, m := range hostPattern.FindAllStringSubmatch(q.LineText, -1) {
 		k.addHost(m[1] + m[2] + m[3])
 	}
-	for _, m := range userPattern.FindAllStringSubmatch(quote.Text(q), -1) {
+	for _, m := range userPattern.FindAllStringSubmatch(q.LineText, -1) {
 		k.add(m[1], "user")
 		k.add(m[2], "path")
 	}
@@ -83,7 +82,7 @@ func listPrivateNames(st *state.State, findings []rules.Finding) map[string]stri
 	}
 	for _, s := range st.Sources {
 		for _, q := range s.Members {
-			if _, host, ok := strings.Cut(strings.Fields(quote.Text(q))[1], ","); ok {
+			if _, host, ok := strings.Cut(strings.Fields(q.LineText)[1], ","); ok {
 				private.addHost(host)
 			}
 		}
@@ -91,7 +90,7 @@ func listPrivateNames(st *state.State, findings []rules.Finding) map[string]stri
 	for _, f := range findings { // they also quote lines without a time
 		for _, q := range f.Evidence {
 			private.addQuoted(q)
-			private.add(dataFilePattern.FindString(quote.Text(q)), "file")
+			private.add(dataFilePattern.FindString(q.LineText), "file")
 		}
 	}
 	unknown := lists.Map(st.Unanswered, func(u state.Unanswered) state.Quote { return u.Quote })
@@ -104,7 +103,7 @@ func listPrivateNames(st *state.State, findings []rules.Finding) map[string]stri
 	}
 	for _, q := range unknown {
 		private.addQuoted(q)
-		for _, m := range domainPattern.FindAllStringSubmatch(quote.Text(q), -1) {
+		for _, m := range domainPattern.FindAllStringSubmatch(q.LineText, -1) {
 			private.addHost(m[1] + m[2] + m[3])
 		}
 	}

@@ -11,7 +11,7 @@
 // It concludes only from lines that it can quote. It opens only the paths that the caller names, and it never dials or
 // starts a process. A Report contains no passwords and no control characters.
 //
-// This package has the released types, and its internal packages do the work:
+// The internal packages do the work. This one turns their graph of nodes and findings into a flat report:
 //
 //	bytes ─▶ reading ─▶ state ─▶ rules ─┬─▶ present: fresh replies alone ─┬─▶ report
 //	                                    └─▶ history: what the rest adds ──┘

@@ -8,6 +8,7 @@ import (
 	"redislab/lab/evidence/internal/state"
 	"redislab/lab/internal/carry"
 	"redislab/lab/internal/lists"
+	"redislab/lab/secret"
 )
 
 // Facts is what a node says of itself and of others, for package twin. Secrets are stand-ins. [Report.Anonymize]
@@ -35,7 +36,7 @@ func (r *Report) Facts(n *Node) Facts {
 	}
 	for _, d := range reported {
 		kept, ok := new(carry.Filter).Apply(append(strings.Fields(d.Name), d.Args...))
-		if ok && lists.Last(d.Args) != Hidden {
+		if ok && lists.Last(d.Args) != secret.Hidden {
 			f.Live = append(f.Live, kept)
 		}
 	}
@@ -45,13 +46,13 @@ func (r *Report) Facts(n *Node) Facts {
 			continue
 		}
 		f.File, f.HasFile = append(f.File, s.Directives...), f.HasFile || len(s.Settings) > 0
-		f.FileSettings = append(f.FileSettings, lists.Map(s.Settings, publishSetting)...)
+		f.FileSettings = append(f.FileSettings, lists.Map(s.Settings, cloneSetting)...)
 	}
 	return f
 }
 
 func (r *Report) addReplies(f *Facts, s *state.Source) {
-	f.LiveSettings = append(f.LiveSettings, lists.Map(s.Settings, publishSetting)...)
+	f.LiveSettings = append(f.LiveSettings, lists.Map(s.Settings, cloneSetting)...)
 	f.Live, f.HasReplied = append(f.Live, s.Directives...), true
 	f.LacksConfig = f.LacksConfig || s.NoConfig.Line > 0
 	maps.Copy(f.Info, s.Info)

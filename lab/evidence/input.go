@@ -2,6 +2,7 @@ package evidence
 
 import (
 	"io"
+	"slices"
 	"sync"
 	"time"
 
@@ -60,6 +61,17 @@ type Input struct {
 	read reading.Reader
 }
 
+// Observation is what somebody who watches a node over time knows. [ConfigFile.Named] gives its File.
+type Observation = state.Observation
+
+// cleanObservation removes control characters from the names that sentences repeat, and moves the time to UTC.
+func cleanObservation(o Observation) Observation {
+	o.Name, o.Container = reading.StripControls(o.Name), reading.StripControls(o.Container)
+	o.FormerDir, o.EditedFile = reading.StripControls(o.FormerDir), reading.StripControls(o.EditedFile)
+	o.LastReply, o.CheckedRestarts = o.LastReply.UTC(), slices.Clone(o.CheckedRestarts)
+	return o
+}
+
 // Client is what a lab's client has met.
 type Client = state.Client
 
@@ -114,7 +126,7 @@ func (in *Input) state() (*state.State, error) {
 		IsPractice:   in.IsPractice,
 		Today:        in.Today,
 		Client:       in.Client,
-		Observations: lists.Map(in.Observations, Observation.parsed),
+		Observations: lists.Map(in.Observations, cleanObservation),
 	})
 }
 

@@ -36,38 +36,24 @@ type LabNode struct {
 	Folder     fs.FS             // its data folder; nil if that can't be read
 }
 
-// Remedy is the next step in a lab.
-type Remedy struct {
-	Actions []Action
-	Hint    Text // what to look for, if the actions only look. They are a repair otherwise
-
-	// Cost continues a sentence whose subject is the repair: "may lose data that only node-2 has". It is zero only if
-	// the repair is shown to lose nothing.
-	Cost       Text
-	LostWrites int // how many acknowledged writes the repair is sure to lose, or 0
-}
-
-// Action is one thing to do in a lab.
-type Action struct {
-	Verb  Verb
-	Node  string   // its ID
-	Words []string // of SendCommand
-}
-
-// Verb is the kind of an Action.
-type Verb int
+// The next step in a lab, and its parts.
+type (
+	Remedy = runbook.Remedy
+	Action = runbook.Action
+	Verb   = runbook.Verb
+)
 
 // The verbs.
 const (
-	SendCommand = Verb(runbook.Send)
-	StartNode   = Verb(runbook.Start)
-	ResumeNode  = Verb(runbook.Resume)
-	RepairNode  = Verb(runbook.RepairHost) // give it back its disk and its power, and let it run
-	HealNetwork = Verb(runbook.Heal)
-	RepairSlots = Verb(runbook.RepairSlots)
-	RepairAOF   = Verb(runbook.RepairAOF)
-	ShowConfig  = Verb(runbook.ShowConfig)
-	ShowLog     = Verb(runbook.ShowLog)
+	SendCommand = runbook.Send
+	StartNode   = runbook.Start
+	ResumeNode  = runbook.Resume
+	RepairNode  = runbook.RepairHost // give it back its disk and its power, and let it run
+	HealNetwork = runbook.Heal
+	RepairSlots = runbook.RepairSlots
+	RepairAOF   = runbook.RepairAOF
+	ShowConfig  = runbook.ShowConfig
+	ShowLog     = runbook.ShowLog
 )
 
 // SeeView takes a new view of the lab. Call it about once a second.
@@ -90,8 +76,8 @@ func (a *LabAdviser) SeeNode(n view.NodeView, known LabNode, r *Report) {
 		h.MayHaveSnapshot = h.MayHaveSnapshot || slices.Contains(known.Files, known.File.Value("dbfilename"))
 		h.MayHaveAOF = h.MayHaveAOF || slices.Contains(known.Files, known.File.Value("appenddirname"))
 		h.Folder, h.NextSetting = known.Folder, known.File.Value
-		h.LoadsAOF = known.File.read.Value("appendonly") == "yes"
-		if master := known.File.read.Setting("replicaof", "slaveof").Args; len(master) == 2 {
+		h.LoadsAOF = known.File.ConfigFile.Value("appendonly") == "yes"
+		if master := known.File.Setting("replicaof", "slaveof").Args; len(master) == 2 {
 			h.StartsAsReplicaOf = address.Join(master[0], master[1])
 		}
 	}
@@ -119,14 +105,10 @@ func (a *LabAdviser) keepAdvice(n view.NodeView, worstFirst []Finding) {
 // Advise returns a repair that is shown to lose no data, or else one with its cost, or else a command to look with.
 // kind is that of a [Finding], and ids are the nodes that it is about, the main one first.
 func (a *LabAdviser) Advise(kind string, ids []string) Remedy {
-	advised := a.lab.Advise(kinds.Kind(kind), ids)
-	r := Remedy{Hint: Text(advised.Hint), Cost: Text(advised.Cost.Text), LostWrites: advised.Cost.Writes}
-	if advised.NeedsAdvice {
+	r := a.lab.Advise(kinds.Kind(kind), ids)
+	if r.NeedsAdvice {
 		advice := cmp.Or(say.Text(a.advice[subject{kind, cmp.Or(ids...)}]), rules.AdviceOn(kinds.Kind(kind)))
-		r.Hint = Text(sentence.Join(advice, advised.Hint))
-	}
-	for _, action := range advised.Actions {
-		r.Actions = append(r.Actions, Action{Verb(action.Verb), action.Node.Name, action.Words})
+		r.Hint, r.NeedsAdvice = sentence.Join(advice, r.Hint), false
 	}
 	return r
 }

@@ -22,7 +22,7 @@ func TestLogFormats(t *testing.T) {
 	} {
 		got := ""
 		for _, e := range explain(t, files{"s": fmt.Sprintf(c.line, event)}).Timeline {
-			got += e.At.Format("01-02 15:04:05 ") + e.Node + " " + e.Quote.Text
+			got += e.At.Format("01-02 15:04:05 ") + e.Node + " " + e.Quote.LineText
 		}
 		if want := at + c.node + " " + event; got != want {
 			t.Errorf("%s: timeline %q, want %q", name, got, want)

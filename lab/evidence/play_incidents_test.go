@@ -413,7 +413,7 @@ func (in incident) fits(f evidence.Failover, want trueFailover, isComplete bool)
 	switch {
 	case f.Outcome == evidence.Unknown:
 		return true
-	case f.Rule != "" && !in.allows(want, f.Rule), f.NoMaster > want.Took:
+	case f.Rule != "" && !in.allows(want, string(f.Rule)), f.NoMaster > want.Took:
 		return false
 	case f.Outcome == evidence.Replaced:
 		return want.New != "" && (f.New == "" || f.New == want.New)
@@ -449,7 +449,8 @@ func (in incident) judge(r *evidence.Report, isComplete bool) (wrong, missing []
 		}
 		want := in.Failovers[i]
 		hasEnded[want] = hasEnded[want] || ends
-		hasRule := want.Rule == "" || f.Rule == want.Rule || f.Rule != "" && f.Rule == want.Also
+		rule := string(f.Rule)
+		hasRule := want.Rule == "" || rule == want.Rule || rule != "" && rule == want.Also
 		found[want] = found[want] || f.Old == want.Old && f.New == want.New && hasRule && (f.Outcome == evidence.Recovered) == want.IsBack
 	}
 	for _, f := range r.Findings {

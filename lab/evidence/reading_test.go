@@ -18,7 +18,7 @@ const (
 func timelineOf(r *evidence.Report) string {
 	var lines []string
 	for _, e := range r.Timeline {
-		lines = append(lines, fmt.Sprintf("%s:%d %s", e.Node, e.Quote.Line, e.Quote.Text))
+		lines = append(lines, fmt.Sprintf("%s:%d %s", e.Node, e.Quote.Line, e.Quote.LineText))
 	}
 	return strings.Join(lines, "\n")
 }

@@ -249,7 +249,7 @@ func (p *Replay) watchesAt(n *Node, i int) (watches []view.WatchView) {
 
 // masterName returns the name of the master that a sentinel's event is about, as the report's quote has it.
 func (p *Replay) masterName(e *state.Entry) string {
-	words := strings.Fields(p.published[e].Quote.Text)
+	words := strings.Fields(p.published[e].Quote.LineText)
 	at := 6 // "EVENT slave NAME IP PORT @ MASTER"
 	if e.Name() == event.SwitchMaster {
 		at = 1

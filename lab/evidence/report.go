@@ -2,15 +2,15 @@ package evidence
 
 import (
 	"cmp"
-	"fmt"
 	"time"
 
+	"redislab/lab/evidence/internal/report"
 	"redislab/lab/evidence/internal/rules"
+	"redislab/lab/evidence/internal/sentence"
 	"redislab/lab/evidence/internal/state"
 	"redislab/lab/internal/kinds"
 	"redislab/lab/internal/lists"
 	"redislab/lab/say"
-	"redislab/lab/secret"
 	"redislab/lab/verdict"
 	"redislab/lab/view"
 )
@@ -20,7 +20,7 @@ type Report struct {
 	// Failed with findings that are current; Passed only if something is shown to work, and no unknown is open
 	Verdict verdict.Verdict `json:"verdict"`
 	Summary Summary         `json:"summary"`
-	Checks  []Check         `json:"checks"` // what the verdict covers, and what it doesn't
+	Checks  []report.Check  `json:"checks"` // what the verdict covers, and what it doesn't
 
 	// IsExcerpt says that the evidence is only pasted lines or one log. Rely only on Summary.Happened and Next.
 	IsExcerpt bool `json:"excerpt,omitempty"`
@@ -45,32 +45,16 @@ type Report struct {
 	privateNames func() map[string]string // for Anonymize
 }
 
-// Summary answers the first questions of someone on call.
-type Summary struct {
-	Writes   Text `json:"writes"`   // do they work?
-	Master   Text `json:"master"`   // who is it?
-	Happened Text `json:"happened"` // the cause, or what a good verdict covers
-	Data     Text `json:"data"`     // was any lost?
-	Next     Text `json:"next"`     // what to do now
-}
-
-// Check is an item of the list on which a good verdict rests.
-type Check struct {
-	ID     CheckID `json:"id" anonymize:"no"`
-	IsDone bool    `json:"done"`         // the evidence has all that it takes. What the check found is in Report.Findings
-	Text   Text    `json:"text"`         // what it covers
-	Gap    Text    `json:"gap,omitzero"` // what the evidence lacks, unless it is done
-}
-
-// CheckID names a Check.
-type CheckID string
-
-// The checks. Only the first is required for a good verdict.
-const (
-	CheckWorks   CheckID = "works"
-	CheckPresent CheckID = "present"
-	CheckHistory CheckID = "history"
-	CheckFiles   CheckID = "files"
+// The parts of a report that the internal packages define.
+type (
+	Summary  = report.Summary
+	Text     = sentence.Text
+	Tense    = rules.Tense
+	File     = state.File
+	Quote    = state.Quote
+	Setting  = state.Setting
+	Entry    = state.Entry
+	Failover = state.Failover
 )
 
 // Warning is a group of lines that differ only in numbers, IDs and addresses.
@@ -95,38 +79,6 @@ func (r *Report) nameOf(n *state.Node) string {
 	}
 	return ""
 }
-
-// File is one file of the input.
-type File struct {
-	Name               string `json:"name"`
-	Lines              int    `json:"lines"`
-	NotUnderstood      int    `json:"not_understood"`
-	FirstNotUnderstood int    `json:"first_not_understood,omitempty"` // a line number
-	// it is a data file, or a link or device inside a folder
-	Skipped bool `json:"skipped,omitempty"`
-	Error   Text `json:"error,omitzero"` // why it wasn't read to its end
-}
-
-// Quote is a line of the input, without its prefix and time. A field of a SENTINEL reply has its name or its node's
-// address before it.
-type Quote struct {
-	File string `json:"file"`
-	Line int    `json:"line"`
-	Text string `json:"text"`
-}
-
-func (q Quote) String() string { return fmt.Sprintf("%s:%d: %s", q.File, q.Line, q.Text) }
-
-// Text is a sentence in both languages.
-type Text struct {
-	En string `json:"en"`
-	Zh string `json:"zh"`
-}
-
-// In returns the sentence in one language.
-func (t Text) In(l say.Lang) string { return say.Text(t).In(l) }
-
-func (t Text) String() string { return t.En }
 
 func textf(en, zh string, args ...any) Text { return Text(say.Textf(en, zh, args...)) }
 
@@ -168,78 +120,21 @@ type Watch struct {
 	key string // Name before Anonymize
 }
 
-// Setting is a directive. A sentinel's has a name of two words, such as "sentinel monitor". A password's Args are
-// replaced by [Hidden].
-type Setting struct {
-	Name  string   `json:"name"`
-	Args  []string `json:"args"`
-	Quote Quote    `json:"quote"`
-}
-
-// Hidden stands for a password.
-const Hidden = secret.Hidden
-
-// Entry is a line of the merged timeline.
-type Entry struct {
-	At    time.Time `json:"at"` // as the logs write it, moved to one time zone; the year is 0 if no log has one
-	Node  string    `json:"node"`
-	Kind  string    `json:"kind" anonymize:"no"`
-	Quote Quote     `json:"quote"`
-	Count int       `json:"count"` // how often the node logged it in a row
-
-	Untimed bool `json:"untimed,omitempty"` // its line has no date, so At only keeps the order of its log
-}
-
-// Outcome is how a failover ended.
-type Outcome string
-
-// The outcomes.
+// The outcomes of a failover.
 const (
-	Replaced  Outcome = "replaced"  // a replica took over
-	Recovered Outcome = "recovered" // the master came back first
-	Blocked   Outcome = "blocked"   // a rule prevented it, and the evidence shows no later success
-	Unknown   Outcome = "unknown"   // the evidence ends, or lacks the log that would tell
+	Replaced  = state.Replaced
+	Recovered = state.Recovered
+	Blocked   = state.Blocked
+	Unknown   = state.Unknown
 )
-
-// Failover is a master's failure or planned replacement.
-type Failover struct {
-	Name    string  `json:"name,omitempty"` // that sentinels know the master by; "" in a cluster
-	Old     string  `json:"old"`            // a node's Name; "" when not known
-	New     string  `json:"new,omitempty"`
-	Outcome Outcome `json:"outcome"`
-	Manual  bool    `json:"manual,omitempty"`
-	Rule    string  `json:"rule,omitempty" anonymize:"no"` // that blocked or delayed it
-	Stages  []Stage `json:"stages"`
-
-	// NoMaster is a lower bound for the time without a reachable master, measured between the two lines in
-	// NoMasterEvidence.
-	NoMaster         time.Duration `json:"no_master_ns,omitempty"`
-	NoMasterEvidence []Quote       `json:"no_master_evidence,omitempty"`
-
-	Lanes view.Failover `json:"-"` // the stages, for pictures
-}
-
-// Stage is a step of a failover. Its Name is one of package view's stages.
-type Stage struct {
-	Name  string    `json:"name"`
-	Node  string    `json:"node"`
-	At    time.Time `json:"at"`
-	Quote Quote     `json:"quote"`
-}
-
-// Tense says when a finding holds, which decides its weight.
-type Tense string
 
 // The tenses, the worst first.
 const (
-	Now    Tense = "now"    // the newest evidence shows it
-	Latent Tense = "latent" // all works, but the next failure will hurt
-	Past   Tense = "past"   // it hurt, and newer evidence shows that it has ended
-	Note   Tense = "note"   // it is not a fault of the deployment
+	Now    = rules.Now
+	Latent = rules.Latent
+	Past   = rules.Past
+	Note   = rules.Note
 )
-
-// IsCurrent reports whether a finding with this tense still needs a repair. The zero value does.
-func (t Tense) IsCurrent() bool { return rules.Tense(t).IsCurrent() }
 
 // The kinds of finding that a watcher treats in a way of their own.
 const (

@@ -30,10 +30,7 @@ func (r Restart) Check(name string) (Finding, bool) {
 }
 
 // CheckedRestart is what the rules about logs need to know of a [Restart] that a watcher has checked.
-type CheckedRestart struct {
-	KeptKeys bool // the master loaded at least as many keys as it last had
-	WasSaved bool // and its last reply before showed no unsaved write
-}
+type CheckedRestart = state.CheckedRestart
 
 // Checked returns the restart's entry in [Observation.CheckedRestarts].
 func (r Restart) Checked() CheckedRestart {

@@ -9,7 +9,7 @@ import (
 
 func TestShortCuresWarnOnlyIfKeysAreAtRisk(t *testing.T) {
 	const unlinked = "role:slave\nmaster_host:127.0.0.1\nmaster_port:6379\nmaster_link_status:down"
-	edited := []evidence.Observation{{Addr: "127.0.0.1:6380", FileName: "b.conf", IsEdited: true}}
+	edited := []evidence.Observation{{Addr: "127.0.0.1:6380", EditedFile: "b.conf"}}
 	refusing := local(6379, "role:master\nconnected_slaves:0", "cmdstat_replconf:calls=0,rejected_calls=%d", "")
 	for _, c := range []struct {
 		name         string

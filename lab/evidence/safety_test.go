@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"runtime"
 	"slices"
@@ -50,14 +51,45 @@ func TestNothingCanDialOrRun(t *testing.T) {
 	}
 }
 
-// Without these two packages, the compiler keeps code from the text of a line.
 func TestOnlyTheReaderReadsText(t *testing.T) {
 	for _, dir := range []string{"rules", "present", "history", "report"} {
-		for _, name := range importsOf(t, "internal/"+dir) {
-			if name == "lab/evidence/internal/quote" || name == "lab/evidence/internal/reading" {
-				t.Errorf("%s imports %s, want it to use only what package state offers", dir, name)
+		if slices.Contains(importsOf(t, "internal/"+dir), "lab/evidence/internal/reading") {
+			t.Errorf("%s imports package reading, want it to use only what package state offers", dir)
+		}
+		p, err := build.ImportDir("internal/"+dir, 0)
+		check(t, err)
+		for _, name := range p.GoFiles {
+			source, err := os.ReadFile(filepath.Join(p.Dir, name))
+			check(t, err)
+			if strings.Contains(string(source), "LineText") {
+				t.Errorf("%s/%s reads Quote.LineText, want it to use a field of state.Details", dir, name)
 			}
 		}
+	}
+}
+
+// A report shares types with the state, whose other fields must stay out of the JSON.
+func TestOnlyTaggedFieldsReachJSON(t *testing.T) {
+	checkJSONTags(t, reflect.TypeFor[evidence.Report]())
+}
+
+func checkJSONTags(t *testing.T, typ reflect.Type) {
+	for typ.Kind() == reflect.Pointer || typ.Kind() == reflect.Slice {
+		typ = typ.Elem()
+	}
+	if typ.Kind() != reflect.Struct || !strings.Contains(typ.PkgPath(), "/evidence") {
+		return
+	}
+	for f := range typ.Fields() {
+		tag := f.Tag.Get("json")
+		if !f.IsExported() || tag == "-" {
+			continue
+		}
+		if tag == "" {
+			t.Errorf(`%v.%s has no JSON tag, want a key or "-"`, typ, f.Name)
+			continue
+		}
+		checkJSONTags(t, f.Type)
 	}
 }
 
@@ -122,7 +154,7 @@ X 02 +switch-master @M db.acme.example 6379`, "acme/n.txt": cluster("@17000 myse
 	}
 	f := r.Failovers[0]
 	want := strings.ReplaceAll(fmt.Sprint("+switch-master ", f.Name, " ", f.Old, " ", f.New), ":", " ")
-	if got := f.Stages[1].Quote.Text; got != want {
+	if got := f.Stages[1].Quote.LineText; got != want {
 		t.Errorf("the quote is %q, want %q", got, want)
 	}
 }

@@ -151,7 +151,8 @@ func TestCheckStart(t *testing.T) {
 		{"port 7002\ncluster-enabled yes\ncluster-config-file 7002.conf", "/lab", ""},
 	} {
 		host.Servers = []evidence.RunningServer{
-			{Addr: "127.0.0.1:7001", Port: "7001", Config: running, Dir: cmp.Or(c.startedIn, "/lab"), NodesFile: "nodes.conf"},
+			{Addr: "127.0.0.1:7001", Port: "7001", File: running.ConfigFile, Dir: cmp.Or(c.startedIn, "/lab"),
+				NodesFile: "nodes.conf"},
 		}
 		f, fails := host.CheckStart(evidence.ParseConfigFile("/lab/7002/redis.conf", written, c.text), "FILE")
 		if fails != (c.want != "") || !strings.Contains(f.Text.En, c.want) || strings.Contains(fmt.Sprint(f), "hunter2") {
@@ -159,7 +160,8 @@ func TestCheckStart(t *testing.T) {
 		}
 	}
 	base := evidence.ParseConfigFile("/lab/base.conf", written.Add(time.Hour), "port 7001\nappendonly yes")
-	host.Servers[0].Config = evidence.ParseConfigFile("/lab/7001.conf", written, "include /lab/base.conf\nport 7001")
+	including := evidence.ParseConfigFile("/lab/7001.conf", written, "include /lab/base.conf\nport 7001")
+	host.Servers[0].File = including.ConfigFile
 	if f, fails := host.CheckStart(base, "FILE"); fails {
 		t.Errorf("a file that a running node includes: %q, want no finding", f.Text)
 	}

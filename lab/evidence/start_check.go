@@ -19,11 +19,9 @@ import (
 // `daemonize yes` and no logfile, even its last words are lost. [Host.CheckStart] says from the file what such a server
 // would have said.
 type ConfigFile struct {
-	Path     string
-	Modified time.Time
-	Lines    []string
+	state.ConfigFile
+	Lines []string
 
-	read      state.ConfigFile
 	wasCROnly bool
 }
 
@@ -34,14 +32,18 @@ func ParseConfigFile(path string, modified time.Time, text string) *ConfigFile {
 	if !ok {
 		return nil
 	}
-	lines := strings.Split(text, "\n")
-	return &ConfigFile{Path: path, Modified: modified, Lines: lines, read: read, wasCROnly: wasCROnly}
+	read.Modified = modified
+	return &ConfigFile{ConfigFile: read, Lines: strings.Split(text, "\n"), wasCROnly: wasCROnly}
 }
 
-// named returns the file for rules, whose sentences call it name.
-func (f *ConfigFile) named(name string) state.ConfigFile {
-	read := f.read
-	read.Path, read.Modified, read.Name = f.Path, f.Modified, reading.StripControls(name)
+// Named returns the file without its text and passwords, for rules whose sentences call it name. It returns the zero
+// value if f is nil.
+func (f *ConfigFile) Named(name string) state.ConfigFile {
+	if f == nil {
+		return state.ConfigFile{}
+	}
+	read := f.ConfigFile
+	read.Name = reading.StripControls(name)
 	return read
 }
 
@@ -56,20 +58,6 @@ func (f *ConfigFile) Value(name string) (value string) {
 	return value
 }
 
-// IsOfSentinel reports whether the file has sentinel lines.
-func (f *ConfigFile) IsOfSentinel() bool { return f.read.IsSentinel }
-
-// Port returns the port that the file sets, or the default.
-func (f *ConfigFile) Port() string { return f.read.Port() }
-
-// PortsInName returns the numbers in the name of the file and its folder that may be ports.
-func (f *ConfigFile) PortsInName() []string { return f.named("").PortsInName() }
-
-// Paths returns what the value of a directive may mean, since a relative path depends on where the server is started.
-func (f *ConfigFile) Paths(name string, shellFolders []string) []string {
-	return f.named("").Paths(name, shellFolders)
-}
-
 // Host is what the start of a server depends on.
 type Host struct {
 	IPs      []netip.Addr
@@ -79,18 +67,8 @@ type Host struct {
 	Parse    func(*ConfigFile) (line int, reason string) // the first line that the server refuses, or 0
 }
 
-// RunningServer is a process on a Host. What is unknown is empty.
-type RunningServer struct {
-	Addr, Port string
-	Config     *ConfigFile
-	Dir        string
-	NodesFile  string // its cluster-config-file, if it is in cluster mode
-}
-
-// Uses reports whether the server was started with a file, or with one that includes it.
-func (s RunningServer) Uses(f *ConfigFile) bool {
-	return s.Config != nil && s.Config.named("").Reads(f.Path)
-}
+// RunningServer is a process on a Host.
+type RunningServer = state.LocalServer
 
 // CheckStart returns why no server can start with a file now, or false if it knows no reason. The finding calls the
 // file name. It is latent, since nobody may have tried yet, and it is open, since the command line may override the
@@ -100,13 +78,12 @@ func (h Host) CheckStart(f *ConfigFile, name string) (Finding, bool) {
 	if !f.wasCROnly {
 		refusal.Line, refusal.Reason = h.Parse(f)
 	}
-	start := state.Start{File: f.named(name), IPs: h.IPs, Folders: h.Folders, IsFolder: h.IsFolder,
+	start := state.Start{File: f.Named(name), IPs: h.IPs, Folders: h.Folders, IsFolder: h.IsFolder,
 		Refusal: reading.Refusal(f.Path, f.Lines, refusal)}
 	for _, s := range h.Servers {
-		if s.Config != nil {
-			start.Servers = append(start.Servers, state.LocalServer{
-				Addr: s.Addr, Port: s.Port, Dir: reading.StripControls(s.Dir), NodesFile: s.NodesFile, File: s.Config.named(""),
-			})
+		if s.File.Path != "" {
+			s.Dir = reading.StripControls(s.Dir)
+			start.Servers = append(start.Servers, s)
 		}
 	}
 	return publishIfFound(rules.JudgeStart(&start))
@@ -133,7 +110,7 @@ func (f *ConfigFile) AskIfStarted(names []string) Finding {
 	listed := say.Text{En: strings.Join(names, ", "), Zh: strings.Join(names, "、")}
 	fix := textf("If you did start one, it exited at once. Start it with `--daemonize no --logfile \"\"` to see why.",
 		"如果你已经启动过，说明它立即退出了。加上 `--daemonize no --logfile \"\"` 再启动，就能看到原因。")
-	if f.IsOfSentinel() {
+	if f.IsSentinel {
 		fix = textf("A sentinel's file needs `redis-sentinel` or `--sentinel`: plain `redis-server` exits at once. "+
 			"So does a sentinel that can't write it.",
 			"哨兵的配置要用 `redis-sentinel` 或 `--sentinel` 启动，直接用 `redis-server` 会立即退出。配置文件不可写时，哨兵也会退出。")

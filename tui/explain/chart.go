@@ -179,7 +179,7 @@ func (p Page) addMarks(c *chart, entries []*evidence.Entry, x map[evidence.Quote
 		}
 		if hasLane && !isTaken[mark] {
 			isTaken[mark] = true
-			mark.Note = formatTime(e.At) + " " + e.Quote.Text
+			mark.Note = formatTime(e.At) + " " + e.Quote.LineText
 			c.Marks = append(c.Marks, mark)
 		}
 	}

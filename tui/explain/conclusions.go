@@ -160,7 +160,7 @@ func (p Page) findings(list []evidence.Finding, isBad bool) (blocks []block) {
 func (p Page) warnings(limit int) []block {
 	var b block
 	for _, w := range p.Report.Warnings[:min(limit, len(p.Report.Warnings))] {
-		w.Quote.Text += " (" + strings.TrimSpace(fmt.Sprintf("×%d %s", w.Count, p.list(w.Nodes))) + ")"
+		w.Quote.LineText += " (" + strings.TrimSpace(fmt.Sprintf("×%d %s", w.Count, p.list(w.Nodes))) + ")"
 		b.Quotes = append(b.Quotes, w.Quote)
 	}
 	if len(b.Quotes) == 0 {

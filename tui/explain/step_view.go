@@ -148,7 +148,7 @@ func (s *Stepper) eventPane() []string {
 	if over := widget.Width(place) - width/2; over > 0 { // the end of a path tells files apart
 		place = ansi.TruncateLeft(place, over+1, "…")
 	}
-	quote := widget.WrapLines(c.Theme.Faint.Render(place)+" "+e.Quote.Text, width)
+	quote := widget.WrapLines(c.Theme.Faint.Render(place)+" "+e.Quote.LineText, width)
 	return box.Render(c.Theme, append(lines, clip(quote, width, height-len(lines))...))
 }
 

@@ -136,7 +136,7 @@ func (p Page) outcome(f evidence.Failover) string {
 	if !isUnnamed(f.Name) {
 		heading = f.Name + ": " + heading
 	}
-	rule := cmp.Or(i18n.FailoverRuleNames[f.Rule].In(p.Lang), p.say("promotion timed out", "提升超时"))
+	rule := cmp.Or(i18n.FailoverRuleNames[string(f.Rule)].In(p.Lang), p.say("promotion timed out", "提升超时"))
 	switch f.Outcome {
 	case evidence.Replaced:
 		heading += p.say(" was replaced by %s", " 被 %s 接替", p.title(f.New))
@@ -262,7 +262,7 @@ func (p Page) timeline() []block {
 		if date != day && !e.Untimed {
 			day, b.Rows = date, append(b.Rows, []string{date})
 		}
-		text := names.Replace(e.Quote.Text)
+		text := names.Replace(e.Quote.LineText)
 		if e.Count > 1 {
 			text += fmt.Sprintf(" (×%d)", e.Count)
 		}
@@ -274,9 +274,10 @@ func (p Page) timeline() []block {
 // isDetail reports whether an entry adds little to those around it.
 func isDetail(e *evidence.Entry) bool {
 	kinds := []string{"identity", "peer-vote", "sync-request", "sync-step", "snapshot-age", "resume-request"}
-	return slices.Contains(kinds, e.Kind) || strings.HasPrefix(e.Kind, "final-") || slices.ContainsFunc(
+	kind := string(e.Kind)
+	return slices.Contains(kinds, kind) || strings.HasPrefix(kind, "final-") || slices.ContainsFunc(
 		[]string{"+failover-state", "+slave", "+sentinel ", "+new-epoch", "+config-update-from", "+monitor"},
-		func(prefix string) bool { return strings.HasPrefix(e.Quote.Text, prefix) })
+		func(prefix string) bool { return strings.HasPrefix(e.Quote.LineText, prefix) })
 }
 
 // namesByID replaces IDs, which people can't tell apart, by the names of their nodes.
@@ -364,7 +365,8 @@ func (w *textWriter) wrap(prefix, text string, style lipgloss.Style) {
 
 func (w *textWriter) quotes(quotes []evidence.Quote) {
 	for _, q := range quotes {
-		w.lines("    ", w.theme.Faint.Render(fmt.Sprintf("%s:%d:", q.File, q.Line))+" "+resp.EscapeControls(q.Text))
+		place := w.theme.Faint.Render(fmt.Sprintf("%s:%d:", q.File, q.Line))
+		w.lines("    ", place+" "+resp.EscapeControls(q.LineText))
 	}
 }
 

@@ -96,7 +96,7 @@ func (d *Diagnoser) look(ctx context.Context, l *lab.Lab) *look {
 		case t.Err == nil:
 			k.replies[n.ID] = h.take(n, t, k.view.At)
 			in.AddReplies(k.replies[n.ID])
-			o.FormerMaster, o.File, o.FileName = h.formerMaster, configOf(node), n.ID
+			o.FormerMaster, o.File = h.formerMaster, configOf(node).Named(n.ID)
 			o.LacksWrites = n.Role == lab.Master && d.losses.hasJustMissedWrites()
 		case strings.HasPrefix(t.Err.Error(), "NOAUTH"):
 			o.NeedsLogin = true
@@ -267,14 +267,15 @@ func (k *look) inZoneOf(n *lab.Node, lines []string) time.Time {
 func (k *look) evidenceOf(f evidence.Finding) (all []Evidence) {
 	for _, q := range f.Evidence {
 		if id, isLog := strings.CutSuffix(q.File, logSuffix); isLog {
-			all = append(all, Evidence{Node: id, Line: q.Text})
+			all = append(all, Evidence{Node: id, Line: q.LineText})
 		} else if r, ok := k.replies[k.view.NodeAt(q.File)]; ok {
-			e := Evidence{Node: k.view.NodeAt(q.File), Command: r.CommandAt(q.Line), Line: q.Text}
-			if name, _, _ := strings.Cut(q.Text, " "); e.Command == "CONFIG GET *" && name != "(error)" {
+			e := Evidence{Node: k.view.NodeAt(q.File), Command: r.CommandAt(q.Line), Line: q.LineText}
+			if name, _, _ := strings.Cut(q.LineText, " "); e.Command == "CONFIG GET *" && name != "(error)" {
 				e.Command = "CONFIG GET " + name
 			}
 			all = append(all, e)
-		} else if addr, reason, ok := strings.Cut(q.Text, ": "); ok && k.view.Node(k.view.NodeAt(addr)).Addr == addr {
+		} else if addr, reason, ok := strings.Cut(q.LineText, ": "); ok &&
+			k.view.Node(k.view.NodeAt(addr)).Addr == addr {
 			all = append(all, Evidence{Node: k.view.NodeAt(addr), Command: "PING", Line: reason})
 		}
 	}

@@ -63,10 +63,10 @@ var labCommands = map[evidence.Verb]string{
 }
 
 func nextStepOf(l *lab.Lab, passwords map[string]string, r evidence.Remedy) NextStep {
-	s := NextStep{Hint: say.Text(r.Hint), Cost: say.Text(r.Cost), LostWrites: r.LostWrites}
+	s := NextStep{Hint: r.Hint, Cost: r.Cost.Text, LostWrites: r.Cost.Writes}
 	for i, a := range r.Actions {
 		if i > 0 && a.Verb == r.Actions[i-1].Verb && labCommands[a.Verb] != "" {
-			s.Lines[len(s.Lines)-1].Line += " " + a.Node
+			s.Lines[len(s.Lines)-1].Line += " " + a.Node.Name
 		} else {
 			s.Lines = append(s.Lines, lineOf(l, passwords, a))
 		}
@@ -75,34 +75,35 @@ func nextStepOf(l *lab.Lab, passwords map[string]string, r evidence.Remedy) Next
 }
 
 func lineOf(l *lab.Lab, passwords map[string]string, a evidence.Action) kit.Cmd {
+	id := a.Node.Name
 	cat := func(path func(*lab.Node) string) kit.Cmd {
-		if n := l.Node(a.Node); n != nil {
-			return kit.AtLab("cat " + a.Node + "/" + filepath.Base(path(n)))
+		if n := l.Node(id); n != nil {
+			return kit.AtLab("cat " + id + "/" + filepath.Base(path(n)))
 		}
 		return kit.AtLab("ls")
 	}
 	switch a.Verb {
 	case evidence.SendCommand:
-		if password := passwords[a.Node]; password != "" && l.Node(a.Node) != nil { // the prompt may not be logged in
-			return kit.AtLab(withLogin(l.Node(a.Node), password, a.Words))
+		if password := passwords[id]; password != "" && l.Node(id) != nil { // the prompt may not be logged in
+			return kit.AtLab(withLogin(l.Node(id), password, a.Words))
 		}
 		words := make([]string, len(a.Words))
 		for i, w := range a.Words {
 			words[i] = resp.Word(w)
 		}
-		return kit.At(a.Node, strings.Join(words, " "))
+		return kit.At(id, strings.Join(words, " "))
 	case evidence.HealNetwork:
 		return kit.AtLab("heal")
 	case evidence.RepairSlots:
 		return kit.AtLab("fix-slots")
 	case evidence.RepairAOF:
-		return kit.AtLab("check-aof " + a.Node + " --fix")
+		return kit.AtLab("check-aof " + id + " --fix")
 	case evidence.ShowConfig:
 		return cat((*lab.Node).ConfigFile)
 	case evidence.ShowLog:
 		return cat((*lab.Node).LogFile)
 	}
-	return kit.AtLab(labCommands[a.Verb] + " " + a.Node)
+	return kit.AtLab(labCommands[a.Verb] + " " + id)
 }
 
 var plainWord = regexp.MustCompile(`^[\w./:-]+$`)

@@ -40,7 +40,7 @@ func (k *look) refusedFiles() (causes []Cause) {
 // refusedLine returns 0 if a server of any version takes the file.
 func refusedLine(checker backend.ConfigChecker, f *evidence.ConfigFile) (line int, reason string) {
 	for _, v := range version.Spoken() {
-		first := cmp.Or(checker.CheckConfig(v, f.IsOfSentinel(), f.Lines)...)
+		first := cmp.Or(checker.CheckConfig(v, f.IsSentinel, f.Lines)...)
 		if first.Line == 0 {
 			return 0, ""
 		}

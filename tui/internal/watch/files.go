@@ -37,7 +37,7 @@ type localNode struct {
 	process Process
 	isUp    bool
 	started time.Time
-	server  evidence.RunningServer // without its Config
+	server  evidence.RunningServer // without its File
 	config  string
 	logfile string // "" if it has none, or doesn't say
 	version string
@@ -170,7 +170,7 @@ func (r *fileReader) startTimes(s localState) map[string]time.Time {
 // logPathOf asks a node's file where the node doesn't say it, as a sentinel doesn't.
 func (r *fileReader) logPathOf(l localNode) string {
 	name := l.logfile
-	if e := r.configs[l.config]; name == "" && e != nil && e.file != nil && e.file.IsOfSentinel() {
+	if e := r.configs[l.config]; name == "" && e != nil && e.file != nil && e.file.IsSentinel {
 		name = e.file.Value("logfile")
 	}
 	if name == "" || !filepath.IsAbs(name) && l.server.Dir == "" {

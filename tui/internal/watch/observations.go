@@ -36,7 +36,10 @@ func (m *machine) observe(g *group) (all []evidence.Observation) {
 			o.PID, o.FormerMaster = n.process.PID, n.formerMaster
 		}
 		if f := m.fileOf(n); f != nil {
-			o.File, o.FileName, o.IsEdited = f, shortPath(f.Path, m.configs), n.predates(f)
+			o.File = f.Named(shortPath(f.Path, m.configs))
+			if n.predates(f) {
+				o.EditedFile = o.File.Name
+			}
 		}
 		all = append(all, o)
 	}

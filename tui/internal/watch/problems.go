@@ -124,7 +124,7 @@ func problemOf(f evidence.Finding) Problem {
 		Lesson: f.Lesson, Text: say.Text(f.Text), Cure: say.Text(f.Fix), Steps: f.Steps,
 		loggedAt: f.At, suspectsWipe: f.IsWipe}
 	for _, q := range f.Evidence {
-		p.Quotes, p.sources = append(p.Quotes, q.Text), append(p.sources, q.File)
+		p.Quotes, p.sources = append(p.Quotes, q.LineText), append(p.sources, q.File)
 	}
 	return p
 }

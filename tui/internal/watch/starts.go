@@ -129,7 +129,8 @@ func (c *startChecker) check(s localState, configs []*evidence.ConfigFile, logs 
 	var unused []*evidence.ConfigFile
 	isExplained := map[string]bool{} // by the path of a log
 	for _, f := range configs {
-		isRunning := slices.ContainsFunc(host.Servers, func(s evidence.RunningServer) bool { return s.Uses(f) })
+		usesFile := func(s evidence.RunningServer) bool { return s.File.Reads(f.Path) }
+		isRunning := slices.ContainsFunc(host.Servers, usesFile)
 		if isRunning {
 			c.usedAt[f.Path] = now.Add(2 * searchInterval) // a sentinel may rewrite it as it ends
 		}
@@ -140,7 +141,8 @@ func (c *startChecker) check(s localState, configs []*evidence.ConfigFile, logs 
 		if f.Modified.Before(c.since) {
 			continue
 		}
-		if f.Modified.After(lastEdit) && f.Modified.Before(now) && !(isRunning && f.IsOfSentinel()) { // a sentinel rewrites its file
+		// A sentinel rewrites its file.
+		if f.Modified.After(lastEdit) && f.Modified.Before(now) && !(isRunning && f.IsSentinel) {
 			lastEdit = f.Modified
 		}
 		own := logPathsOf(f, s.Folders)
@@ -225,7 +227,7 @@ func hostOf(s localState, configs []*evidence.ConfigFile) evidence.Host {
 	}}
 	for _, l := range s.nodes {
 		if i := slices.IndexFunc(configs, func(f *evidence.ConfigFile) bool { return f.Path == l.config }); i >= 0 {
-			l.server.Config = configs[i]
+			l.server.File = configs[i].ConfigFile
 		}
 		if l.isUp {
 			host.Servers = append(host.Servers, l.server)
@@ -241,7 +243,7 @@ func (c *startChecker) parse(key parseKey) (refused []backend.ConfigError) {
 		versions = []version.Version{v}
 	}
 	for i := 0; i < len(versions) && c.checker != nil; i++ {
-		own := c.checker.CheckConfig(versions[i], key.file.IsOfSentinel(), key.file.Lines)
+		own := c.checker.CheckConfig(versions[i], key.file.IsSentinel, key.file.Lines)
 		if i == 0 || len(own) < len(refused) {
 			refused = own
 		}

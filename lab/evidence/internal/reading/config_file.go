@@ -5,7 +5,6 @@ import (
 	"regexp"
 	"strings"
 
-	"redislab/lab/evidence/internal/quote"
 	"redislab/lab/evidence/internal/state"
 	"redislab/lab/internal/configcheck"
 	"redislab/lab/internal/lists"
@@ -40,7 +39,7 @@ func ConfigFile(path, text string) (state.ConfigFile, bool) {
 		case yesNoDirective.MatchString(name):
 			args[0] = strings.ToLower(args[0])
 		}
-		q := quote.New(path, line.Num, Quotable(line.Text))
+		q := state.NewQuote(path, line.Num, Quotable(line.Text))
 		f.Settings = append(f.Settings, state.Setting{Name: name, Args: args, Quote: q})
 		f.IsSentinel = f.IsSentinel || line.Words[0] == "sentinel"
 	}
@@ -82,7 +81,7 @@ func Refusal(path string, lines []string, e view.ConfigError) state.Refusal {
 		shown = firstWordPattern.FindString(line.Name()) + " " + secret.Hidden
 	}
 	return state.Refusal{
-		FileLine: state.FileLine{Number: e.Line, Shown: shown}, Quote: quote.New(path, e.Line, shown),
+		FileLine: state.FileLine{Number: e.Line, Shown: shown}, Quote: state.NewQuote(path, e.Line, shown),
 		Reason:     Quotable(configcheck.Config{Lines: lines}.Describe(e).Reason),
 		HasBOM:     strings.HasPrefix(line.Text, byteOrderMark),
 		HasComment: strings.Contains(shown, " #") && e != CROnlyError(),

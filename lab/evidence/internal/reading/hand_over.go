@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"redislab/lab/evidence/internal/address"
-	"redislab/lab/evidence/internal/quote"
 	"redislab/lab/evidence/internal/state"
 	"redislab/lab/internal/carry"
 	"redislab/lab/say"
@@ -125,10 +124,10 @@ var managedServices = [][2]string{
 }
 
 func (s *rawSource) findManagedService() {
-	places := []state.Quote{s.InfoQuotes["os"], s.InfoQuotes["master_host"], s.IDQuote, quote.New("", 0, s.Addr)}
+	places := []state.Quote{s.InfoQuotes["os"], s.InfoQuotes["master_host"], s.IDQuote, state.NewQuote("", 0, s.Addr)}
 	for _, service := range managedServices {
 		for _, q := range places {
-			if strings.Contains(quote.Text(q), service[0]) {
+			if strings.Contains(q.LineText, service[0]) {
 				s.Service = state.ManagedService{Name: service[1], Quote: q}
 				return
 			}

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"redislab/lab/evidence/internal/address"
-	"redislab/lab/evidence/internal/quote"
 	"redislab/lab/evidence/internal/state"
 	"redislab/lab/internal/kinds"
 )
@@ -292,7 +291,7 @@ func (f *fileReader) keep(s *rawSource, p *logPattern, h logHead) bool {
 		return true
 	}
 	for i := len(s.Entries) - 1; p.repeats && i >= max(0, len(s.Entries)-6) && !s.Entries[i].Last.IsZero(); i-- {
-		if e := s.Entries[i]; quote.Text(e.Quote) == string(h.message) {
+		if e := s.Entries[i]; e.Quote.LineText == string(h.message) {
 			if e.Count++; h.at.Before(e.At) {
 				e.At, e.Quote.Line = h.at, line
 			} else {
@@ -302,7 +301,7 @@ func (f *fileReader) keep(s *rawSource, p *logPattern, h logHead) bool {
 		}
 	}
 	e := &state.Entry{At: h.at, Untimed: h.isUntimed, Level: h.level, Role: h.role, Kind: p.kind, Count: 1,
-		Quote: quote.New(s.File, line, p.shorten(h.message)), Source: s.Source}
+		Quote: state.NewQuote(s.File, line, p.shorten(h.message)), Source: s.Source}
 	if p.repeats {
 		e.Last = h.at
 	}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"redislab/lab/evidence/internal/address"
-	"redislab/lab/evidence/internal/quote"
 	"redislab/lab/evidence/internal/state"
 	"redislab/lab/internal/kinds"
 	"redislab/lab/internal/lists"
@@ -43,16 +42,16 @@ func (s *rawSource) parseEntries(known *LineIndex) {
 	parsed := map[string]*state.Entry{}
 	details := map[state.Wording]*state.Details{}
 	s.Entries = slices.DeleteFunc(s.Entries, func(e *state.Entry) bool {
-		text := quote.Text(e.Quote)
+		text := e.Quote.LineText
 		if same := parsed[text]; same != nil {
 			e.Kind, e.Fields, e.Details, e.Last = same.Kind, same.Fields, same.Details, e.At
-			e.Quote = quote.New(e.Quote.File, e.Quote.Line, quote.Text(same.Quote))
+			e.Quote = state.NewQuote(e.Quote.File, e.Quote.Line, same.Quote.LineText)
 			return false
 		}
 		e.IsFatal = known.isFatal[e.Kind] && !strings.HasPrefix(text, "Warning: ") || strings.HasSuffix(text, "Exiting...")
 		m := entryText{e, text}
 		isOfUse := m.parse()
-		e.Quote = quote.New(e.Quote.File, e.Quote.Line, m.text)
+		e.Quote = state.NewQuote(e.Quote.File, e.Quote.Line, m.text)
 		if !isOfUse {
 			s.dropped = append(s.dropped, e)
 			return true

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/lab/evidence/internal/quote"
 	"redislab/lab/evidence/internal/state"
 	"redislab/lab/internal/lists"
 	"redislab/node/config/confline"
@@ -128,7 +127,7 @@ func (f *fileReader) readInstances(reply []rawLine) {
 			slices.Contains([]string{"sentinels", "replicas", "slaves"}, f.command[1]) {
 			in.Master = Quotable(strings.Trim(f.command[2], `"'`))
 		}
-		s := f.current(state.ReplySource, rawLine{Text: quote.Text(in.Quote)}, in.Master+" "+in.Fields["name"])
+		s := f.current(state.ReplySource, rawLine{Text: in.Quote.LineText}, in.Master+" "+in.Fields["name"])
 		s.Instances, s.IsSentinel = append(s.Instances, in), true
 	}
 }

@@ -3,7 +3,6 @@ package reading
 import (
 	"time"
 
-	"redislab/lab/evidence/internal/quote"
 	"redislab/lab/evidence/internal/state"
 	"redislab/lab/internal/kinds"
 	"redislab/lab/internal/lists"
@@ -17,10 +16,10 @@ type rawLine struct {
 }
 
 // quoted returns the line for the state. Its text must have no password.
-func (l rawLine) quoted() state.Quote { return quote.New(l.File, l.Line, l.Text) }
+func (l rawLine) quoted() state.Quote { return state.NewQuote(l.File, l.Line, l.Text) }
 
 // quotedAs is like quoted, with another text.
-func (l rawLine) quotedAs(text string) state.Quote { return quote.New(l.File, l.Line, text) }
+func (l rawLine) quotedAs(text string) state.Quote { return state.NewQuote(l.File, l.Line, text) }
 
 // rawSource is a source while it is being read.
 type rawSource struct {

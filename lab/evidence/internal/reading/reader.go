@@ -15,6 +15,7 @@ import (
 	"time"
 	"unicode"
 
+	"redislab/lab/evidence/internal/sentence"
 	"redislab/lab/evidence/internal/state"
 	"redislab/lab/internal/carry"
 	"redislab/lab/internal/configcheck"
@@ -119,7 +120,9 @@ func (in *Reader) addUnreadable(name string, err error) {
 	in.files = append(in.files, state.File{Name: StripControls(name), Error: errorText(readError(name, err))})
 }
 
-func errorText(err error) say.Text { return say.Text{En: err.Error(), Zh: say.In(say.Zh, err)} }
+func errorText(err error) sentence.Text {
+	return sentence.Text{En: err.Error(), Zh: say.In(say.Zh, err)}
+}
 
 var documentPattern = regexp.MustCompile(`(?i)\.(md|markdown|rst|adoc|html|example|sample|orig|bak)$|(^|` +
 	`[/\\])readme[^/\\]*$`)
@@ -363,7 +366,8 @@ func hasClock(text []byte) bool {
 // overflow records that a limit kept a part of the file from being read.
 func (f *fileReader) overflow() {
 	if f.file.Error.En == "" {
-		f.file.Error = say.Textf("%s: too many nodes or replies, from line %d on", "%s：从第 %d 行起，节点或回复过多", f.file.Name, f.line)
+		f.file.Error = sentence.Text(say.Textf("%s: too many nodes or replies, from line %d on", "%s：从第 %d 行起，节点或回复过多",
+			f.file.Name, f.line))
 	}
 }
 

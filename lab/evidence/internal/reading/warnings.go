@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"redislab/lab/evidence/internal/quote"
 	"redislab/lab/evidence/internal/state"
 	"redislab/lab/secret"
 )
@@ -186,7 +185,7 @@ func (in *Reader) listWarnings(st *state.State) []*state.Warning {
 		s := raw[joined]
 		for _, e := range s.dropped {
 			q := e.Quote
-			if !w.add(q.File, q.Line, []byte(quote.Text(q)), e.Level == '#', s, e.Count) {
+			if !w.add(q.File, q.Line, []byte(q.LineText), e.Level == '#', s, e.Count) {
 				continue
 			}
 			s.warnedAt(e.Last.Add(s.Node.ClockShift))
@@ -199,8 +198,8 @@ func (in *Reader) listWarnings(st *state.State) []*state.Warning {
 		return min(1, len(y.Sources)) - min(1, len(x.Sources))
 	})
 	for _, g := range w.groups {
-		g.Words = w.hide(quote.Text(g.Quote), len(g.Sources) > 0)
-		g.Quote = quote.New(g.Quote.File, g.Quote.Line, g.Words)
+		g.Words = w.hide(g.Quote.LineText, len(g.Sources) > 0)
+		g.Quote = state.NewQuote(g.Quote.File, g.Quote.Line, g.Words)
 	}
 	return w.groups
 }

@@ -12,9 +12,14 @@ import (
 
 // Check is an item of the list on which a good verdict rests.
 type Check struct {
-	ID   CheckID
-	Text say.Text // what it covers
-	Gap  say.Text // what the evidence lacks; zero if it has all that the check takes
+	ID     CheckID       `json:"id" anonymize:"no"`
+	IsDone bool          `json:"done"`         // the evidence has all that it takes. What it shows is in the findings
+	Text   sentence.Text `json:"text"`         // what it covers
+	Gap    sentence.Text `json:"gap,omitzero"` // what the evidence lacks, unless it is done
+}
+
+func newCheck(id CheckID, text, gap say.Text) Check {
+	return Check{ID: id, IsDone: gap == say.Text{}, Text: sentence.Text(text), Gap: sentence.Text(gap)}
 }
 
 // CheckID names a Check.
@@ -31,13 +36,13 @@ const (
 // checklist says which parts of a deployment the evidence lets the rules judge. now may be nil.
 func checklist(st *state.State, now *present.Present) []Check {
 	return []Check{
-		{CheckWorks, say.Text{En: "Redis at work", Zh: "Redis 是否在工作"}, gapInWork(st)},
-		{CheckPresent, say.Text{En: "roles, links and failover readiness", Zh: "角色、复制连接和故障转移的条件"}, gapInReplies(now)},
-		{CheckHistory, say.Text{En: "earlier data loss", Zh: "此前的数据丢失"}, gapInSources(st, now, state.LogSource, noLogWords)},
-		{CheckFiles, say.Text{
-			En: "passwords and the next restart",
-			Zh: "密码和下一次重启",
-		}, gapInSources(st, now, state.ConfigSource, noFileWords)},
+		newCheck(CheckWorks, say.Text{En: "Redis at work", Zh: "Redis 是否在工作"}, gapInWork(st)),
+		newCheck(CheckPresent, say.Text{En: "roles, links and failover readiness", Zh: "角色、复制连接和故障转移的条件"},
+			gapInReplies(now)),
+		newCheck(CheckHistory, say.Text{En: "earlier data loss", Zh: "此前的数据丢失"},
+			gapInSources(st, now, state.LogSource, noLogWords)),
+		newCheck(CheckFiles, say.Text{En: "passwords and the next restart", Zh: "密码和下一次重启"},
+			gapInSources(st, now, state.ConfigSource, noFileWords)),
 	}
 }
 

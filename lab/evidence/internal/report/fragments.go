@@ -50,20 +50,23 @@ func withoutErasing(findings []rules.Finding) {
 // reported returns the summary of a fragment, in reported speech.
 func (z summarizer) reported(s Summary) Summary {
 	if f, ok := rules.WithEffect(rules.WithTense(z.findings, rules.Now), rules.StopsWrites|rules.FailsWrites); ok {
-		s.Writes = say.Textf("Unknown now. These lines show a state in which they fail (%s).",
-			"现在未知。这些内容显示的状态会让写入失败（%s）。", f.Where())
+		s.Writes = sentence.Text(say.Textf("Unknown now. These lines show a state in which they fail (%s).",
+			"现在未知。这些内容显示的状态会让写入失败（%s）。", f.Where()))
 	}
 	masters := slices.DeleteFunc(z.Masters(), (*state.Node).IsAnonymous)
+	var master say.Text
 	switch {
 	case rules.Has(z.findings, kinds.NoMaster):
-		s.Master = say.Textf("None, at the time of these lines.", "在这些内容的时间点上没有。")
+		master = say.Textf("None, at the time of these lines.", "在这些内容的时间点上没有。")
 	case len(masters) == 0, rules.Has(z.findings, kinds.SilentBus): // the addresses in that list may all be old
-		s.Master = say.Textf("Unknown.", "未知。")
+		master = say.Textf("Unknown.", "未知。")
 	default:
-		s.Master = say.Textf("%s, at the time of these lines.", "%s（在这些内容的时间点上）。", rules.DescribeMasters(masters))
+		master = say.Textf("%s, at the time of these lines.", "%s（在这些内容的时间点上）。", rules.DescribeMasters(masters))
 	}
+	s.Master = sentence.Text(master)
 	if current := rules.WithTense(z.findings, rules.Now, rules.Latent); len(current) > 0 && len(z.Sources) > 0 {
-		s.Happened = sentence.Join(z.reportingClause(current[0]), explainFirst(current, current[0].Text))
+		happened := sentence.Join(z.reportingClause(current[0]), explainFirst(current, current[0].Text))
+		s.Happened = sentence.Text(happened)
 	}
 	return s
 }

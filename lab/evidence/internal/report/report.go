@@ -9,6 +9,7 @@ import (
 	"redislab/lab/evidence/internal/state"
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/runbook"
+	"redislab/lab/say"
 	"redislab/lab/verdict"
 )
 
@@ -72,13 +73,14 @@ func New(st *state.State) Report {
 	}
 	r.Summary = summarizer{st, r.Findings, r.Unknowns, open}.summary()
 	if len(v.wiped) > 0 {
-		r.Summary.Next = runbook.CopyWarning()
+		r.Summary.Next = sentence.Text(runbook.CopyWarning())
 	}
 	if r.Verdict == verdict.Passed {
-		r.Summary.Happened = sentence.Join(r.Summary.Happened, describeReplicas(st))
+		r.Summary.Happened = sentence.Text(sentence.Join(say.Text(r.Summary.Happened), describeReplicas(st)))
 	}
 	if now != nil {
-		r.Summary.Writes, r.Summary.Master = now.Answers()
+		writes, master := now.Answers()
+		r.Summary.Writes, r.Summary.Master = sentence.Text(writes), sentence.Text(master)
 	}
 	return r
 }

@@ -15,11 +15,11 @@ import (
 
 // Summary answers the first questions of someone on call.
 type Summary struct {
-	Writes   say.Text // do they work?
-	Master   say.Text // who is it?
-	Happened say.Text // the cause, or what a good verdict covers
-	Data     say.Text // was any lost?
-	Next     say.Text // what to do now
+	Writes   sentence.Text `json:"writes"`   // do they work?
+	Master   sentence.Text `json:"master"`   // who is it?
+	Happened sentence.Text `json:"happened"` // the cause, or what a good verdict covers
+	Data     sentence.Text `json:"data"`     // was any lost?
+	Next     sentence.Text `json:"next"`     // what to do now
 }
 
 // summarizer answers the questions of a Summary.
@@ -31,26 +31,31 @@ type summarizer struct {
 
 func (z summarizer) summary() Summary {
 	j := rules.Judgement{Findings: z.findings, Unknowns: z.unknowns}
-	s := Summary{Writes: j.Writes(z.State, nil), Master: j.Master(z.State), Data: z.data()}
+	s := Summary{
+		Writes: sentence.Text(j.Writes(z.State, nil)), Master: sentence.Text(j.Master(z.State)),
+		Data: sentence.Text(z.data()),
+	}
+	var happened, next say.Text
 	current, past := rules.WithTense(z.findings, rules.Now, rules.Latent), rules.WithTense(z.findings, rules.Past)
 	switch {
 	case len(current) > 0:
-		s.Happened, s.Next = explainFirst(current, z.dated(current[0])), firstStep(current[0])
+		happened, next = explainFirst(current, z.dated(current[0])), firstStep(current[0])
 	case len(z.open) > 0:
-		s.Happened, s.Next = say.Textf("Can't tell. %s", "无法判断。%s", z.dated(z.open[0])), firstStep(z.open[0])
+		happened, next = say.Textf("Can't tell. %s", "无法判断。%s", z.dated(z.open[0])), firstStep(z.open[0])
 	case len(past) > 0:
-		s.Happened = say.Textf("It works as of %s. Earlier%s: %s",
+		happened = say.Textf("It works as of %s. Earlier%s: %s",
 			"截至 %s 运行正常。此前%s：%s", endText(z.State), z.when(past[0]), past[0].Text)
-		s.Next = say.Textf("Nothing is urgent. The details of the earlier problems say how to prevent them.",
+		next = say.Textf("Nothing is urgent. The details of the earlier problems say how to prevent them.",
 			"没有需要紧急处理的事。此前问题的详情里有预防的办法。")
 		if !past[0].IsOver {
-			s.Next = firstStep(past[0])
+			next = firstStep(past[0])
 		}
 	default:
-		s.Happened = whatWorks(z.State)
-		s.Next = say.Textf("Nothing is urgent here. If clients still fail, add their error.",
+		happened = whatWorks(z.State)
+		next = say.Textf("Nothing is urgent here. If clients still fail, add their error.",
 			"这里没有需要紧急处理的事。如果客户端仍然报错，请把错误信息也提供进来。")
 	}
+	s.Happened, s.Next = sentence.Text(happened), sentence.Text(next)
 	if isFragment(z.State) {
 		return z.reported(s)
 	}

@@ -175,7 +175,7 @@ var inputRules = []rule{{
 	}},
 }, {
 	kind: kinds.Unread, standing: question, tense: Now,
-	test:   inFile(func(f state.File) (match, bool) { return saying(f.Error), f.Error != say.Text{} }),
+	test:   inFile(func(f state.File) (match, bool) { return saying(say.Text(f.Error)), f.Error != sentence.Text{} }),
 	words:  say.Text{En: "A file wasn't read to its end: %s.", Zh: "有文件没有读完：%s。"},
 	advice: unreadAdvice,
 }, {

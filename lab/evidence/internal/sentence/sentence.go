@@ -9,6 +9,17 @@ import (
 	"redislab/lab/say"
 )
 
+// Text is a sentence in both languages. Unlike say.Text, it has keys in lower case in JSON.
+type Text struct {
+	En string `json:"en"`
+	Zh string `json:"zh"`
+}
+
+// In returns the sentence in one language.
+func (t Text) In(l say.Lang) string { return say.Text(t).In(l) }
+
+func (t Text) String() string { return t.En }
+
 // Join ignores empty ones.
 func Join(sentences ...say.Text) (all say.Text) {
 	for _, s := range sentences {

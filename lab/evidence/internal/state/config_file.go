@@ -46,7 +46,7 @@ type Refusal struct {
 	HasBOM, HasComment bool
 }
 
-// LocalServer is a process that runs with a known file.
+// LocalServer is a process on the watcher's machine. What is unknown is zero, but in a Start, its File is known.
 type LocalServer struct {
 	Addr, Port, Dir string
 	NodesFile       string // if it is in cluster mode

@@ -11,22 +11,23 @@ import (
 
 // Entry is a line of a log that the state or a rule needs.
 type Entry struct {
-	At    time.Time // as the logs write it, moved to one time zone; the year is 0 if no log has one
-	Node  string    // the Name of its writer
-	Kind  kinds.Kind
-	Quote Quote
-	Count int // how often the node logged it in a row
+	At    time.Time  `json:"at"`   // as the logs write it, moved to one time zone; the year is 0 if no log has one
+	Node  string     `json:"node"` // the Name of its writer
+	Kind  kinds.Kind `json:"kind" anonymize:"no"`
+	Quote Quote      `json:"quote"`
+	Count int        `json:"count"` // how often the node logged it in a row
 
-	Untimed bool // its line has no date, so At only keeps the order of its log
+	Untimed bool `json:"untimed,omitempty"` // its line has no date, so At only keeps the order of its log
 
-	Level   byte              // # for a warning, * for a notice; 0 if the line doesn't say
-	Last    time.Time         // of the last repetition
-	Role    byte              // M, S, X for a sentinel, C for a child or a server that is starting; 0 before Redis 3
-	IsFatal bool              // the server exits after this line
-	Fields  map[string]string // of its event, as package view names them
-	Source  *Source
+	Level   byte      `json:"-"` // # for a warning, * for a notice; 0 if the line doesn't say
+	Last    time.Time `json:"-"` // of the last repetition
+	Role    byte      `json:"-"` // M, S, X for a sentinel, C for a child or a server that is starting; 0 before Redis 3
+	IsFatal bool      `json:"-"` // the server exits after this line
 
-	*Details // shared by entries with the same message
+	// A report's copy of the entry shares these with the state, and they are never anonymized.
+	Fields   map[string]string         `json:"-" anonymize:"no"` // of its event, as package view names them
+	Source   *Source                   `json:"-" anonymize:"no"`
+	*Details `json:"-" anonymize:"no"` // shared by entries with the same message
 }
 
 // Details is what the reader has found in a message, beside the fields of its event. Most are zero.

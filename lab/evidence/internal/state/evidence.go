@@ -3,37 +3,32 @@ package state
 import (
 	"time"
 
-	"redislab/lab/evidence/internal/quote"
+	"redislab/lab/evidence/internal/sentence"
 	"redislab/lab/internal/kinds"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
 
-// Quote is a line of the input. Only the reader and the published report can see its text.
-type Quote = quote.Quote
-
-// Wording is equal for lines that say the same.
-type Wording = quote.Wording
-
 // File is one file of the input.
 type File struct {
-	Name               string
-	Lines              int
-	NotUnderstood      int
-	FirstNotUnderstood int      // a line number
-	FirstWrapped       int      // a line number
-	Skipped            bool     // it is a data file, or a link or device inside a folder
-	Error              say.Text // why it wasn't read to its end
+	Name               string `json:"name"`
+	Lines              int    `json:"lines"`
+	NotUnderstood      int    `json:"not_understood"`
+	FirstNotUnderstood int    `json:"first_not_understood,omitempty"` // a line number
+	FirstWrapped       int    `json:"-"`                              // a line number
+
+	Skipped bool          `json:"skipped,omitempty"` // it is a data file, or a link or device inside a folder
+	Error   sentence.Text `json:"error,omitzero"`    // why it wasn't read to its end
 }
 
 // Setting is a directive. A sentinel's has a name of two words, such as "sentinel monitor". A password's Args are
 // hidden.
 type Setting struct {
-	Name  string
-	Args  []string
-	Quote Quote
+	Name  string   `json:"name"`
+	Args  []string `json:"args"`
+	Quote Quote    `json:"quote"`
 
-	Renamed string // the command of a rename-command, if sentinels need that command
+	Renamed string `json:"-" anonymize:"no"` // the command of a rename-command, if sentinels need that command
 }
 
 // Unanswered is a node that gave collect no replies.
@@ -147,7 +142,7 @@ type Observation struct {
 	EditedFile string     // the name of its file, if that has changed since the process read it
 	File       ConfigFile // that its process was started with
 
-	LastReply time.Time // of a node that no longer answers, in UTC
+	LastReply time.Time // of a node that no longer answers; in UTC within a state
 }
 
 // Observed returns the zero value for a node that nobody watches.

@@ -23,23 +23,33 @@ const (
 
 // Failover is a master's failure or planned replacement.
 type Failover struct {
-	Name    string // that sentinels know the master by; "" in a cluster
-	Old     string // a node's Name; "" when not known
-	New     string
-	Outcome Outcome
-	Manual  bool
-	Rule    kinds.Kind    // that blocked or delayed it
-	Lanes   view.Failover // its stages, without their texts
+	Name    string     `json:"name,omitempty"` // that sentinels know the master by; "" in a cluster
+	Old     string     `json:"old"`            // a node's Name; "" when not known
+	New     string     `json:"new,omitempty"`
+	Outcome Outcome    `json:"outcome"`
+	Manual  bool       `json:"manual,omitempty"`
+	Rule    kinds.Kind `json:"rule,omitempty" anonymize:"no"` // that blocked or delayed it
+	Stages  []Stage    `json:"stages"`                        // never nil
 
 	// NoMaster is a lower bound for the time without a reachable master, measured between the two lines in
 	// NoMasterEvidence.
-	NoMaster         time.Duration
-	NoMasterEvidence []Quote
+	NoMaster         time.Duration `json:"no_master_ns,omitempty"`
+	NoMasterEvidence []Quote       `json:"no_master_evidence,omitempty"`
 
-	IsCluster bool
-	Blocker   Blocker
-	Outvoted  Blocker // of a suspicion that no other sentinel shared
-	IsOver    bool    // later replies show a master for its data
+	Lanes view.Failover `json:"-"` // the stages, for pictures. They have their texts only in a report
+
+	IsCluster bool    `json:"-"`
+	Blocker   Blocker `json:"-" anonymize:"no"`
+	Outvoted  Blocker `json:"-" anonymize:"no"` // of a suspicion that no other sentinel shared
+	IsOver    bool    `json:"-"`                // later replies show a master for its data
+}
+
+// Stage is a step of a failover. Its Name is one of package view's stages.
+type Stage struct {
+	Name  string    `json:"name"`
+	Node  string    `json:"node"`
+	At    time.Time `json:"at"`
+	Quote Quote     `json:"quote"`
 }
 
 // findFailovers lists the failovers in the logs by time, and then those that only files and replies show.
@@ -65,7 +75,9 @@ func (r *reducer) addFailover(f Failover, v Blocker) {
 	if f.Outcome == Unknown && v.Rule != "" {
 		f.Outcome = Blocked
 	}
+	f.Stages = make([]Stage, len(f.Lanes.Stages))
 	for i, s := range f.Lanes.Stages {
+		f.Stages[i] = Stage{Name: s.Name, Node: s.Node, At: s.At, Quote: r.EntryOf(s).Quote}
 		f.Lanes.Stages[i].After = s.At.Sub(f.Lanes.Stages[0].At)
 	}
 	r.outcomes[f.Old] = f.Outcome
