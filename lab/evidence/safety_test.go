@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"runtime"
 	"slices"
@@ -14,6 +15,7 @@ import (
 	"testing"
 
 	"redislab/lab/evidence"
+	"redislab/lab/evidence/internal/reading"
 	"redislab/lab/internal/lists"
 	"redislab/node/testset"
 )
@@ -49,14 +51,45 @@ func TestNothingCanDialOrRun(t *testing.T) {
 	}
 }
 
-// Without these two packages, the compiler keeps code from the text of a line.
 func TestOnlyTheReaderReadsText(t *testing.T) {
 	for _, dir := range []string{"rules", "present", "history", "report"} {
-		for _, name := range importsOf(t, "internal/"+dir) {
-			if name == "lab/evidence/internal/quote" || name == "lab/evidence/internal/reading" {
-				t.Errorf("%s imports %s, want it to use only what package state offers", dir, name)
+		if slices.Contains(importsOf(t, "internal/"+dir), "lab/evidence/internal/reading") {
+			t.Errorf("%s imports package reading, want it to use only what package state offers", dir)
+		}
+		p, err := build.ImportDir("internal/"+dir, 0)
+		check(t, err)
+		for _, name := range p.GoFiles {
+			source, err := os.ReadFile(filepath.Join(p.Dir, name))
+			check(t, err)
+			if strings.Contains(string(source), "LineText") {
+				t.Errorf("%s/%s reads Quote.LineText, want it to use a field of state.Details", dir, name)
 			}
 		}
+	}
+}
+
+// A report shares types with the state, whose other fields must stay out of the JSON.
+func TestOnlyTaggedFieldsReachJSON(t *testing.T) {
+	checkJSONTags(t, reflect.TypeFor[evidence.Report]())
+}
+
+func checkJSONTags(t *testing.T, typ reflect.Type) {
+	for typ.Kind() == reflect.Pointer || typ.Kind() == reflect.Slice {
+		typ = typ.Elem()
+	}
+	if typ.Kind() != reflect.Struct || !strings.Contains(typ.PkgPath(), "/evidence") {
+		return
+	}
+	for f := range typ.Fields() {
+		tag := f.Tag.Get("json")
+		if !f.IsExported() || tag == "-" {
+			continue
+		}
+		if tag == "" {
+			t.Errorf(`%v.%s has no JSON tag, want a key or "-"`, typ, f.Name)
+			continue
+		}
+		checkJSONTags(t, f.Type)
 	}
 }
 
@@ -121,7 +154,7 @@ X 02 +switch-master @M db.acme.example 6379`, "acme/n.txt": cluster("@17000 myse
 	}
 	f := r.Failovers[0]
 	want := strings.ReplaceAll(fmt.Sprint("+switch-master ", f.Name, " ", f.Old, " ", f.New), ":", " ")
-	if got := f.Stages[1].Quote.Text; got != want {
+	if got := f.Stages[1].Quote.LineText; got != want {
 		t.Errorf("the quote is %q, want %q", got, want)
 	}
 }
@@ -132,7 +165,7 @@ func TestTooLargeIsRefusedUnread(t *testing.T) {
 	}
 	name := filepath.Join(t.TempDir(), "big.log")
 	check(t, os.WriteFile(name, []byte(expand(attempt)), 0o600))
-	check(t, os.Truncate(name, evidence.MaxBytes+1))
+	check(t, os.Truncate(name, reading.MaxBytes+1))
 	var in evidence.Input
 	if err := in.AddPaths(name); err == nil || !strings.Contains(err.Error(), "larger than 4 GB") {
 		t.Errorf("error %v, want one that states the limit", err)
@@ -151,11 +184,13 @@ func endlessLog(attempts int) io.Reader {
 func TestLongLogKeepsItsEnd(t *testing.T) {
 	testset.All.Only(t)
 	var in evidence.Input
-	check(t, in.Add("s.log", endlessLog(evidence.MaxEntries/4)))
+	check(t, in.Add("s.log", endlessLog(reading.MaxEntries/4)))
 	r, err := in.Explain()
 	check(t, err)
 	isTrimmed := slices.ContainsFunc(r.Unknowns, func(f evidence.Finding) bool { return f.Kind == "trimmed" })
-	if len(r.Timeline) > evidence.MaxEntries || !isTrimmed || r.Failovers[len(r.Failovers)-1].Outcome != evidence.Replaced {
-		t.Errorf("%d entries and %q, want at most %d, a note, and the failover at the end", len(r.Timeline), summary(r), evidence.MaxEntries)
+	last := lists.Last(r.Failovers)
+	if len(r.Timeline) > reading.MaxEntries || !isTrimmed || last.Outcome != evidence.Replaced {
+		t.Errorf("%d entries and %q, want at most %d, a note, and the failover at the end",
+			len(r.Timeline), summary(r), reading.MaxEntries)
 	}
 }
