@@ -66,8 +66,7 @@ func TestCluster(t *testing.T) {
 }
 
 // The guide shows how this test fails: see TestRedeemFailsAsShown.
-func TestRedeem(t *testing.T) {
-	onlyInOwnProcess(t)
+func redeemExample(t *testing.T) {
 	inproc.Sweep(t, lab.Single(), func(t *testing.T, l *lab.Lab, c *sweep.Case) {
 		rdb := redis.NewClient(&redis.Options{Addr: l.Master(t).Addr(), Dialer: c.Dialer()})
 		l.Adopt(rdb) // the lab closes it

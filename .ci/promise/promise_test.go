@@ -22,30 +22,31 @@ const ownProcess = "REDISLAB_PROMISED_EXAMPLE"
 
 func TestMain(m *testing.M) {
 	testset.OneThread()
-	if os.Getenv(ownProcess) == "TestOrder" {
+	if os.Getenv(ownProcess) == "TestSharedLab" {
 		sharedLabMain(m)
 		return
 	}
 	m.Run()
 }
 
-// runInOwnProcess runs an example that fails on purpose or has a TestMain, and returns its output.
-func runInOwnProcess(t *testing.T, example string, flags ...string) (string, error) {
+// runInOwnProcess runs this test again, for an example that fails on purpose or has a TestMain. It returns the output.
+func runInOwnProcess(t *testing.T, flags ...string) (string, error) {
+	example := t.Name()
 	cmd := exec.CommandContext(t.Context(), os.Args[0], append(flags, "-test.v", "-test.run=^"+example+"$")...)
 	cmd.Env = append(os.Environ(), ownProcess+"="+example)
 	out, err := cmd.CombinedOutput()
 	return string(out), err
 }
 
-func onlyInOwnProcess(t *testing.T) {
-	if os.Getenv(ownProcess) != t.Name() {
-		t.Skip("another test runs this example in a process of its own")
-	}
-}
+func isInOwnProcess(t *testing.T) bool { return os.Getenv(ownProcess) == t.Name() }
 
 func TestRedeemFailsAsShown(t *testing.T) {
-	out, err := runInOwnProcess(t, "TestRedeem")
-	for _, want := range []string{"--- FAIL: TestRedeem/node-1,DECRBY,1,lose-reply", "40 points are left"} {
+	if isInOwnProcess(t) {
+		redeemExample(t)
+		return
+	}
+	out, err := runInOwnProcess(t)
+	for _, want := range []string{"--- FAIL: " + t.Name() + "/node-1,DECRBY,1,lose-reply", "40 points are left"} {
 		if err == nil || !strings.Contains(out, want) {
 			t.Errorf("got %v, want a failure with %q:\n%s", err, want, out)
 		}
@@ -54,8 +55,12 @@ func TestRedeemFailsAsShown(t *testing.T) {
 
 func TestSharedLab(t *testing.T) {
 	testset.All.Only(t)
-	out, err := runInOwnProcess(t, "TestOrder", "-test.count=2") // the second run needs the master back
-	if err != nil || strings.Count(out, "--- PASS: TestOrder ") != 2 {
+	if isInOwnProcess(t) {
+		orderExample(t)
+		return
+	}
+	out, err := runInOwnProcess(t, "-test.count=2") // the second run needs the master back
+	if err != nil || strings.Count(out, "--- PASS: TestSharedLab ") != 2 {
 		t.Errorf("got %v, want two passes:\n%s", err, out)
 	}
 }

@@ -26,8 +26,7 @@ func sharedLabMain(m *testing.M) {
 	}
 }
 
-func TestOrder(t *testing.T) {
-	onlyInOwnProcess(t)
+func orderExample(t *testing.T) {
 	shared.Lend(t) // not Bind, which would close the lab
 	shared.Master(t).Kill()
 }
