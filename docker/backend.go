@@ -15,6 +15,7 @@ import (
 
 	"redislab/docker/relay"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/proc"
 	"redislab/lab/say"
 )
@@ -178,14 +179,14 @@ func (p *pod) useImage(ctx context.Context, name string, relay imageFiles, repor
 }
 
 // Capabilities implements lab.Backend.
-func (b *Backend) Capabilities() lab.Capabilities {
+func (b *Backend) Capabilities() backend.Capabilities {
 	c := b.Backend.Capabilities()
 	c.Shell = b.hasShell
 	return c
 }
 
 // Place implements lab.Backend. In a Docker network, a node's address is that of the relay there.
-func (b *Backend) Place(ctx context.Context, s lab.NodeSpec) (lab.Place, error) {
+func (b *Backend) Place(ctx context.Context, s backend.NodeSpec) (backend.Place, error) {
 	p, err := b.Backend.Place(ctx, s)
 	if n := b.pod.userNetwork; err == nil && n != nil {
 		p.Addr, p.Bus, p.Announce = n.toNetworkAddr(p.Addr), n.toNetworkAddr(p.Bus), n.relayIP
@@ -195,7 +196,7 @@ func (b *Backend) Place(ctx context.Context, s lab.NodeSpec) (lab.Place, error) 
 }
 
 // Launch implements lab.Backend.
-func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance, error) {
+func (b *Backend) Launch(ctx context.Context, spec backend.LaunchSpec) (backend.Instance, error) {
 	spec.Addr, spec.Bus = b.pod.userNetwork.toLocalAddr(spec.Addr), b.pod.userNetwork.toLocalAddr(spec.Bus)
 	return b.Backend.Launch(ctx, spec)
 }
@@ -213,7 +214,7 @@ func (b *Backend) Dial(ctx context.Context, from, addr string) (net.Conn, error)
 // Ping makes a round trip to the containers' network. The lab measures its duration for [lab.Lab.Overload].
 func (b *Backend) Ping(ctx context.Context) { b.pod.pingRelay(ctx) }
 
-// CopyFiles implements lab.FileCopier.
+// CopyFiles implements backend.FileCopier.
 func (b *Backend) CopyFiles() { b.pod.folder.sync() }
 
 // NetworkMode returns the network mode with which another container joins the nodes' network. There, the nodes have the same addresses as

@@ -8,12 +8,12 @@ import (
 	"redislab/docker"
 	"redislab/exercises"
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/labtest"
 	"redislab/node/testset"
 )
 
-func ourNodesBackend(t testing.TB) lab.Backend {
+func ourNodesBackend(t testing.TB) backend.Backend {
 	b, err := docker.Node(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -21,7 +21,7 @@ func ourNodesBackend(t testing.TB) lab.Backend {
 	return b
 }
 
-func fileCopyingBackend(t testing.TB) lab.Backend {
+func fileCopyingBackend(t testing.TB) backend.Backend {
 	b, err := docker.Copying(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -29,7 +29,7 @@ func fileCopyingBackend(t testing.TB) lab.Backend {
 	return b
 }
 
-func realRedisBackend(t testing.TB) lab.Backend {
+func realRedisBackend(t testing.TB) backend.Backend {
 	b, err := docker.Redis(t.Context())
 	if err != nil {
 		t.Fatal(err)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/lab/proc"
 	"redislab/node/testset"
@@ -37,11 +38,11 @@ func TestStartsOnBusyMachine(t *testing.T) {
 		t.Fatalf("%v: %s", err, out)
 	}
 	_ = ourNodesBackend(t).Close() // builds the image
-	backends := map[string]func() (lab.Backend, error){
-		"inproc": func() (lab.Backend, error) { return inproc.New(), nil },
-		"proc":   func() (lab.Backend, error) { return proc.NodeAt(node) },
-		"redis":  func() (lab.Backend, error) { return proc.RedisAt(server) },
-		"docker": func() (lab.Backend, error) { return ourNodesBackend(t), nil },
+	backends := map[string]func() (backend.Backend, error){
+		"inproc": func() (backend.Backend, error) { return inproc.New(), nil },
+		"proc":   func() (backend.Backend, error) { return proc.NodeAt(node) },
+		"redis":  func() (backend.Backend, error) { return proc.RedisAt(server) },
+		"docker": func() (backend.Backend, error) { return ourNodesBackend(t), nil },
 	}
 	keepMachineBusy(t)
 	for name, open := range backends {
@@ -73,7 +74,7 @@ func TestStartsOnBusyMachine(t *testing.T) {
 }
 
 // startAndCheckRoles asks each node of a new lab for its role. It returns the error of a lab that didn't get ready.
-func startAndCheckRoles(t *testing.T, text string, b lab.Backend) error {
+func startAndCheckRoles(t *testing.T, text string, b backend.Backend) error {
 	topology, err := lab.ParseTopology(text)
 	if err != nil {
 		t.Fatal(err)

@@ -10,6 +10,7 @@ import (
 	"github.com/testcontainers/testcontainers-go"
 
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // Container returns the container in which a node runs now, and fails if the node doesn't run. The lab follows the
@@ -20,7 +21,7 @@ func (d *Deployment) Container(id string) (testcontainers.Container, error) {
 		return nil, fmt.Errorf("%s has no node %q", d.Topology().Name, id)
 	}
 	known := d.backend.pod.nodes.get(id)
-	if state := n.State(); known.container == nil || state == lab.StateKilled || state == lab.StateStopped {
+	if state := n.State(); known.container == nil || state == view.StateKilled || state == view.StateStopped {
 		return nil, fmt.Errorf("%s does not run: start it with its Restart method", id)
 	}
 	return nodeContainer{known.container, n, known.spec.CatchUp}, nil

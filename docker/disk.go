@@ -18,6 +18,7 @@ import (
 
 	"redislab/docker/mirror"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/proc"
 )
 
@@ -45,7 +46,7 @@ const copyInterval = 50 * time.Millisecond
 const mirrorAddr = loopback + ":8"
 
 // prepareDisk returns when the relay runs and a node can find its files.
-func (p *pod) prepareDisk(ctx context.Context, spec lab.LaunchSpec) error {
+func (p *pod) prepareDisk(ctx context.Context, spec backend.LaunchSpec) error {
 	d := &p.folder
 	d.prepareMu.Lock()
 	defer d.prepareMu.Unlock()

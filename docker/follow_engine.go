@@ -11,9 +11,9 @@ import (
 	"github.com/moby/moby/api/types/events"
 	"github.com/moby/moby/client"
 
-	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/clock"
+	"redislab/lab/view"
 )
 
 var _ backend.Engine = (*Backend)(nil)
@@ -104,7 +104,7 @@ func outsideEndIn(history iter.Seq[events.Message], endedAt time.Time) (end back
 	var killedAt int64 // on the engine's clock
 	for e := range history {
 		if e.Action == events.ActionDie {
-			if end.State == lab.StateKilled {
+			if end.State == view.StateKilled {
 				end.At = endedAt.Add(time.Duration(killedAt - e.TimeNano))
 			}
 			break
@@ -112,9 +112,9 @@ func outsideEndIn(history iter.Seq[events.Message], endedAt time.Time) (end back
 		number, _ := strconv.Atoi(e.Actor.Attributes["signal"]) // 0 is none of these
 		switch syscall.Signal(number) {
 		case syscall.SIGKILL:
-			end, killedAt = backend.OutsideEnd{State: lab.StateKilled, At: endedAt}, e.TimeNano
+			end, killedAt = backend.OutsideEnd{State: view.StateKilled, At: endedAt}, e.TimeNano
 		case syscall.SIGTERM, syscall.SIGINT:
-			end = backend.OutsideEnd{State: lab.StateStopped, At: endedAt}
+			end = backend.OutsideEnd{State: view.StateStopped, At: endedAt}
 		}
 	}
 	return end

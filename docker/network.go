@@ -13,7 +13,7 @@ import (
 	"github.com/testcontainers/testcontainers-go"
 	"github.com/testcontainers/testcontainers-go/network"
 
-	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 // loopback is the host of a node's address on this machine.
@@ -73,7 +73,7 @@ func swapHost(addr, from, to string) string {
 }
 
 // aliasOf returns a node's alias, and the port that Redis has by default.
-func (n *userNetwork) aliasOf(s lab.NodeSpec) (host, port string) {
+func (n *userNetwork) aliasOf(s backend.NodeSpec) (host, port string) {
 	if s.Sentinel {
 		return n.aliasPrefix + s.ID, "26379"
 	}
@@ -81,7 +81,7 @@ func (n *userNetwork) aliasOf(s lab.NodeSpec) (host, port string) {
 }
 
 // addAlias makes a node's alias lead to its address.
-func (p *pod) addAlias(ctx context.Context, s lab.NodeSpec, addr string) error {
+func (p *pod) addAlias(ctx context.Context, s backend.NodeSpec, addr string) error {
 	p.mu.Lock()
 	old := p.userNetwork.aliases[s.ID]
 	p.mu.Unlock()

@@ -15,7 +15,7 @@ import (
 	"github.com/testcontainers/testcontainers-go"
 
 	"redislab/docker/relay"
-	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/proc"
 	"redislab/lab/say"
 )
@@ -24,7 +24,7 @@ import (
 type node struct {
 	container *testcontainers.DockerContainer // nil if the node has none
 	args      []string
-	spec      lab.LaunchSpec
+	spec      backend.LaunchSpec
 	run       *nodeRun // the last one that the lab knows; nil before the first
 }
 
@@ -55,7 +55,7 @@ func (t *nodeTable) ids() []string {
 }
 
 // Start implements proc.Machine. In the node's container, the lab's folder has the same path as on this machine.
-func (p *pod) Start(ctx context.Context, spec lab.LaunchSpec) (proc.Program, error) {
+func (p *pod) Start(ctx context.Context, spec backend.LaunchSpec) (proc.Program, error) {
 	program, err := p.startNode(ctx, spec)
 	if err != nil && p.hasLostRelay(ctx) {
 		return nil, say.Errorf("the container redislab-tunnel has ended, and the nodes' network with it: start a new lab",
@@ -64,7 +64,7 @@ func (p *pod) Start(ctx context.Context, spec lab.LaunchSpec) (proc.Program, err
 	return program, err
 }
 
-func (p *pod) startNode(ctx context.Context, spec lab.LaunchSpec) (proc.Program, error) {
+func (p *pod) startNode(ctx context.Context, spec backend.LaunchSpec) (proc.Program, error) {
 	noteStep(ctx, "starting the container of %s", spec.ID)
 	if err := p.prepareDisk(ctx, spec); err != nil {
 		return nil, err
@@ -111,7 +111,7 @@ func (p *pod) beginRun(ctx context.Context, n node, start func(context.Context) 
 }
 
 func (p *pod) createNodeContainer(
-	ctx context.Context, spec lab.LaunchSpec, args []string,
+	ctx context.Context, spec backend.LaunchSpec, args []string,
 ) (*testcontainers.DockerContainer, error) {
 	env := proc.Environment(spec)
 	env[relay.PortVariable] = portOf(spec.Addr)

@@ -10,6 +10,7 @@ import (
 	"github.com/testcontainers/testcontainers-go"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/textfile"
 	"redislab/node/config/confline"
 )
@@ -19,7 +20,7 @@ type settings struct {
 	masters, replicas, sentinels int
 	realRedis                    bool
 	image                        string
-	directives, watchConfig      []lab.Directive
+	directives, watchConfig      []backend.Directive
 	network                      *testcontainers.DockerNetwork
 	aliasPrefix                  string
 	copyFiles                    bool // even if containers could mount the lab's folder
@@ -46,12 +47,12 @@ func Sentinels(n int) Option { return func(s *settings) { s.sentinels = n } }
 
 // Set adds a directive of redis.conf for every node except sentinels. Set("speaks", "7.2") is for sentinels too, see [lab.Speaks].
 func Set(name, value string) Option {
-	return func(s *settings) { s.directives = append(s.directives, lab.Directive{Name: name, Value: value}) }
+	return func(s *settings) { s.directives = append(s.directives, backend.Directive{Name: name, Value: value}) }
 }
 
 // SetWatched adds a setting with which sentinels watch the master: SetWatched("down-after-milliseconds", "1500").
 func SetWatched(name, value string) Option {
-	return func(s *settings) { s.watchConfig = append(s.watchConfig, lab.Directive{Name: name, Value: value}) }
+	return func(s *settings) { s.watchConfig = append(s.watchConfig, backend.Directive{Name: name, Value: value}) }
 }
 
 // RealRedis runs this machine's real server instead of our own: the program in REDISLAB_SERVER, or redis-server or valkey-server from PATH.

@@ -10,15 +10,15 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/own"
 	"redislab/exercises/play"
-	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/lab/proc"
 	"redislab/node/testset"
 	"redislab/node/version"
 )
 
-func simulatedBackend(testing.TB) lab.Backend { return inproc.Sim() }
-func realTimeBackend(testing.TB) lab.Backend  { return inproc.New() }
+func simulatedBackend(testing.TB) backend.Backend { return inproc.Sim() }
+func realTimeBackend(testing.TB) backend.Backend  { return inproc.New() }
 
 var topologyLessons = []string{
 	"single/append-only", "replication/first-write", "sentinel/failover", "clusterwork/failover",
@@ -46,7 +46,7 @@ func TestOneLessonPerTopology(t *testing.T) {
 // TestLessonsWatched lets the lab act in the lessons, with the limits of redislab serve.
 func TestLessonsWatched(t *testing.T) {
 	testset.All.Only(t)
-	inClass := func(testing.TB) lab.Backend { return inproc.Sim(inproc.Apart(32 << 20)) }
+	inClass := func(testing.TB) backend.Backend { return inproc.Sim(inproc.Apart(32 << 20)) }
 	lessontest.CheckAnswers(t, kit.TestSimIn(t, inClass, sampleOfLessons(7, lessonsUnderTest()), kit.Watch))
 }
 
@@ -72,7 +72,7 @@ func TestLessonsOnRealRedis(t *testing.T) {
 	}
 	// JudgeAssertions is a test helper, so without this wrapper its failures would name a line of package kit.
 	judge := kit.Judge(func(t *testing.T, ex kit.Exercise, rep kit.Report) { lessontest.JudgeAssertions(t, ex, rep) })
-	answers := judge.Test(t, func(t testing.TB) lab.Backend {
+	answers := judge.Test(t, func(t testing.TB) backend.Backend {
 		b, err := proc.Redis()
 		if err != nil {
 			t.Fatal(err)

@@ -7,16 +7,16 @@ import (
 
 	"redislab/exercises"
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 // topologyKindOf returns the kind of a lesson's topology.
 func topologyKindOf(ex kit.Exercise) string {
 	nodes := ex.Topology().Nodes
 	switch {
-	case slices.ContainsFunc(nodes, func(n lab.NodeSpec) bool { return n.Cluster }):
+	case slices.ContainsFunc(nodes, func(n backend.NodeSpec) bool { return n.Cluster }):
 		return "cluster"
-	case slices.ContainsFunc(nodes, func(n lab.NodeSpec) bool { return n.Sentinel }):
+	case slices.ContainsFunc(nodes, func(n backend.NodeSpec) bool { return n.Sentinel }):
 		return "sentinel"
 	case len(nodes) > 1:
 		return "replicas"

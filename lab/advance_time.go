@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"redislab/lab/backend"
 	"redislab/lab/internal/faultlog"
 	"redislab/lab/say"
 )
@@ -24,7 +25,7 @@ func (l *Lab) Advance(d time.Duration) error {
 }
 
 func (l *Lab) advanceKeyTime(d time.Duration) error {
-	b, ok := l.backend.(Advancer)
+	b, ok := l.backend.(backend.Advancer)
 	if !ok {
 		return fmt.Errorf("the keys of backend %s cannot age by %s at once: %w", l.backend.Name(), d, ErrUnsupported)
 	}

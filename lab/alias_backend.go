@@ -7,30 +7,20 @@ import (
 	"redislab/lab/netfault/rule"
 )
 
+// The types in this file save a user's test the import of package backend. Our own code uses the names there.
+
 // The parts of a topology, and what can go wrong with a node. Package [backend] documents these types.
 type (
 	NodeSpec  = backend.NodeSpec  // one node of a topology
 	Directive = backend.Directive // one line of its configuration file
-	Watch     = backend.Watch     // a master that a sentinel monitors
 	Answer    = backend.Answer    // see Lab.Answer; its fields are To, Key, Error, Cut, Late and Times
-	DiskFault = backend.DiskFault
 )
 
-// The contract that backends implement. Package [backend] documents it.
+// Where nodes run, and what that place can do. Package [backend] documents these types.
 type (
-	Backend          = backend.Backend
-	Advancer         = backend.Advancer
-	FileCopier       = backend.FileCopier
-	Listener         = backend.Listener
-	Capability       = backend.Capability
-	Capabilities     = backend.Capabilities
-	Place            = backend.Place
-	LaunchSpec       = backend.LaunchSpec
-	Instance         = backend.Instance
-	SentinelInstance = backend.SentinelInstance
-	ClusterInstance  = backend.ClusterInstance
-	FaultPlane       = backend.FaultPlane
-	Wiretap          = backend.Wiretap
+	Backend      = backend.Backend
+	Capability   = backend.Capability
+	Capabilities = backend.Capabilities
 )
 
 // The capabilities of backends.
@@ -50,12 +40,8 @@ const (
 // ErrUnsupported is wrapped in the errors for requests that the backend cannot fulfil.
 var ErrUnsupported = backend.ErrUnsupported
 
-// Time in a lab. Package [clock] documents these types.
-type (
-	Clock        = clock.Clock
-	Timer        = clock.Timer
-	ControlClock = clock.Control // a clock with the methods Pause, Resume, Step(d) and SetSpeed(x)
-)
+// ControlClock is a clock with the methods Pause, Resume, Step(d) and SetSpeed(x).
+type ControlClock = clock.Control
 
 // The ends of links that are not nodes.
 const (

@@ -6,6 +6,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 )
 
@@ -19,7 +20,7 @@ func TestAnswerMeetsRefusedWrites(t *testing.T) {
 		{lab.Cluster(2, 0), "node-1", "MOVED"}, // the answer waits at the key's master
 	} {
 		inproc.Simulate(t, c.topology, func(t *testing.T, l *lab.Lab) {
-			if err := l.Answer("*", lab.Answer{To: "set", Error: "CANNED error"}); err != nil {
+			if err := l.Answer("*", backend.Answer{To: "set", Error: "CANNED error"}); err != nil {
 				t.Fatal(err)
 			}
 			for node, want := range map[string]string{c.node: c.want, "node-2": "CANNED"} {

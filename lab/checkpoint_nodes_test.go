@@ -27,16 +27,16 @@ import (
 type nodeScript struct {
 	*testing.T
 	lab        *lab.Lab
-	newBackend func() lab.Backend
+	newBackend func() backend.Backend
 }
 
-func newNodeScript(t *testing.T, topology string, newBackend func() lab.Backend) *nodeScript {
+func newNodeScript(t *testing.T, topology string, newBackend func() backend.Backend) *nodeScript {
 	return &nodeScript{t, lab.Run(t, topologyOf(t, topology), newBackend()), newBackend}
 }
 
-func simulatedNodes() lab.Backend { return inproc.Sim() }
+func simulatedNodes() backend.Backend { return inproc.Sim() }
 
-func realTimeNodes() lab.Backend { return inproc.New() }
+func realTimeNodes() backend.Backend { return inproc.New() }
 
 // play runs steps that are separated by semicolons or line breaks. "STEP => TEXT" wants TEXT in the step's output.
 func (s *nodeScript) play(steps string) {
@@ -144,7 +144,7 @@ func (s *nodeScript) wantSameLines(before, after string) {
 // nodeCase is played in simulated time, after the key b was set to "mine" on node-1.
 type nodeCase struct{ name, topology, steps string }
 
-func playNodeCases(t *testing.T, newBackend func() lab.Backend, cases []nodeCase) {
+func playNodeCases(t *testing.T, newBackend func() backend.Backend, cases []nodeCase) {
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			inproc.Bubble(t, func(t *testing.T) {
@@ -239,10 +239,10 @@ func TestCheckpointKeepsRoles(t *testing.T) {
 }
 
 // filesOnlyBackend hides that a backend can copy memory.
-type filesOnlyBackend struct{ lab.Backend }
+type filesOnlyBackend struct{ backend.Backend }
 
 func TestCheckpointFallsBackToSave(t *testing.T) {
-	playNodeCases(t, func() lab.Backend { return filesOnlyBackend{inproc.Sim()} }, []nodeCase{
+	playNodeCases(t, func() backend.Backend { return filesOnlyBackend{inproc.Sim()} }, []nodeCase{
 		{"clients paused", "single", "node-1 client pause 12000; restore" + hasOwnKey},
 		{"saving", "single", slowSaves + "node-1 bgsave; node-1 set c late; restore; node-1 get c => late"},
 		{"frozen", "single", "pause node-1; restore => resume it first"},
@@ -320,12 +320,12 @@ type hookedBackend struct {
 	beforeLaunch, beforeHold func()
 }
 
-func (b hookedBackend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance, error) {
+func (b hookedBackend) Launch(ctx context.Context, spec backend.LaunchSpec) (backend.Instance, error) {
 	b.beforeLaunch()
 	return b.Backend.Launch(ctx, spec)
 }
 
-func (b hookedBackend) Hold(ctx context.Context, all []lab.Instance, visit func(backend.TakeImage) error) error {
+func (b hookedBackend) Hold(ctx context.Context, all []backend.Instance, visit func(backend.TakeImage) error) error {
 	b.beforeHold()
 	return b.Backend.Hold(ctx, all, visit)
 }
@@ -334,7 +334,7 @@ func TestNodeEndsDuringCheckpoint(t *testing.T) {
 	inproc.Bubble(t, func(t *testing.T) {
 		var s *nodeScript
 		shutDown := sync.OnceFunc(func() { s.play("node-1 shutdown save") })
-		s = newNodeScript(t, "single", func() lab.Backend { return hookedBackend{inproc.Sim(), func() {}, shutDown} })
+		s = newNodeScript(t, "single", func() backend.Backend { return hookedBackend{inproc.Sim(), func() {}, shutDown} })
 		s.play("node-1 set b mine; restore; state node-1 => stopped; restart node-1" + hasOwnKey)
 	})
 }
@@ -345,7 +345,7 @@ func TestNoTimePassesWhileNodesAreRestored(t *testing.T) {
 	var times []int64
 	b := inproc.New()
 	noteTime := func() { times = append(times, b.Clock().Now().UnixNano()) }
-	s.newBackend = func() lab.Backend { return hookedBackend{b, noteTime, func() {}} }
+	s.newBackend = func() backend.Backend { return hookedBackend{b, noteTime, func() {}} }
 	s.play("restore")
 	testkit.Equal(t, "different launch times", len(slices.Compact(times)), 1)
 	clock, _ := s.lab.ControlClock()
@@ -358,9 +358,9 @@ type yieldingBackend struct {
 	moved <-chan struct{}
 }
 
-func (b yieldingBackend) Hold(ctx context.Context, all []lab.Instance, visit func(backend.TakeImage) error) error {
+func (b yieldingBackend) Hold(ctx context.Context, all []backend.Instance, visit func(backend.TakeImage) error) error {
 	return b.Backend.Hold(ctx, all, func(take backend.TakeImage) error {
-		return visit(func(inst lab.Instance, limit int64) (*backend.Image, error) {
+		return visit(func(inst backend.Instance, limit int64) (*backend.Image, error) {
 			image, err := take(inst, limit)
 			select {
 			case <-b.moved:
@@ -373,7 +373,7 @@ func (b yieldingBackend) Hold(ctx context.Context, all []lab.Instance, visit fun
 
 func TestCheckpointHasKeysUnderMigration(t *testing.T) {
 	moved := make(chan struct{})
-	s := newNodeScript(t, "one-to-one", func() lab.Backend { return yieldingBackend{inproc.New(), moved} })
+	s := newNodeScript(t, "one-to-one", func() backend.Backend { return yieldingBackend{inproc.New(), moved} })
 	s.play("node-2 replicaof no one; node-1 set b mine")
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()

@@ -57,7 +57,7 @@ type Seen struct {
 	Errors    map[string]int // by kind: the first word of an error reply ("READONLY"), "timeout", "refused", "closed", "no-sentinel", "other"
 	Redirects int            // MOVED and ASK among them
 	Refreshes int            // how often clients asked for a cluster's slot map: CLUSTER SLOTS or CLUSTER SHARDS
-	Outages   []Outage       // times when writes failed
+	Outages   []view.Outage  // times when writes failed
 }
 
 // DialSeen is one attempt to connect.
@@ -276,7 +276,7 @@ func (o *Observer) shardOf(args []any) string {
 // idleClientTTL is how long a View keeps showing a client that has become quiet.
 const idleClientTTL = 3 * time.Second
 
-func (o *Observer) view(nodes View, byAddr map[string]string) (v ClientView, busy bool) {
+func (o *Observer) view(nodes View, byAddr map[string]string) (v view.ClientView, busy bool) {
 	now := nodes.At
 	several, slots := len(o.lab.clusterNodes()) > 0, map[string]string{}
 	shards := o.lab.Topology().loadShards
@@ -288,7 +288,7 @@ func (o *Observer) view(nodes View, byAddr map[string]string) (v ClientView, bus
 	}
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	v = ClientView{Name: o.clientName, Sent: o.seen.Commands, Failed: o.seen.Failed, Load: o.loadKind}
+	v = view.ClientView{Name: o.clientName, Sent: o.seen.Commands, Failed: o.seen.Failed, Load: o.loadKind}
 	if several {
 		v.Failed -= o.seen.Redirects
 	}
@@ -306,7 +306,7 @@ func (o *Observer) view(nodes View, byAddr map[string]string) (v ClientView, bus
 		if slot, ok := o.failedSlot[out.Shard]; ok { // slots may have moved since the lab began
 			v.Slots = view.FormatSlots(slotsOfOwner(nodes, slot))
 		}
-		v.FirstFailing = ShardStatus{Slots: v.Slots, Without: out.Duration(now)}
+		v.FirstFailing = view.ShardStatus{Slots: v.Slots, Without: out.Duration(now)}
 		if all, _ := o.outages.AllShardsDownTime(max(1, len(slots)), now); all > 0 { // no shard takes any
 			v.Since, v.Slots = now.Add(-all), ""
 		}

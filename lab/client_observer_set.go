@@ -8,6 +8,7 @@ import (
 
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/load"
+	"redislab/lab/view"
 	"redislab/node/event"
 )
 
@@ -33,7 +34,7 @@ func (s *observerSet) list() []*Observer {
 }
 
 // views returns the observed clients that are active.
-func (s *observerSet) views(nodes View, byAddr map[string]string) (active []ClientView) {
+func (s *observerSet) views(nodes View, byAddr map[string]string) (active []view.ClientView) {
 	for _, o := range s.list() {
 		if v, busy := o.view(nodes, byAddr); busy {
 			active = append(active, v)

@@ -10,6 +10,7 @@ import (
 	"redislab/lab/internal/socket"
 	"redislab/lab/netfault"
 	"redislab/lab/netfault/rule"
+	"redislab/lab/view"
 )
 
 // Softening is a way in which the lab has made a fault milder, mostly because a client would have stopped simulated
@@ -73,7 +74,7 @@ func (l *Lab) keepTimeGoing(ctx context.Context, end, addr string) (context.Cont
 
 // isSlow reports whether a fault delays or drops what a client and a node send each other.
 func (l *Lab) isSlow(end, id string) bool {
-	return slices.ContainsFunc(l.Faults(), func(f Fault) bool {
+	return slices.ContainsFunc(l.Faults(), func(f view.Fault) bool {
 		return f.Kind != rule.Cut && (f.Touches(end, id, ClientLink) || f.Touches(id, end, ClientLink))
 	})
 }

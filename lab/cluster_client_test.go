@@ -9,6 +9,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/view"
 )
 
 // go-redis finds the key of a command by itself. If a node took another word for the key, it would redirect the client.
@@ -51,7 +52,7 @@ func TestAClientsOutageNamesThePresentSlots(t *testing.T) {
 		if err := l.MustNode("node-2").Kill(); err != nil {
 			t.Fatal(err)
 		}
-		if l.ClusterClient().Set(ctx, lab.KeyIn(0), 1, 0).Err() == nil {
+		if l.ClusterClient().Set(ctx, view.KeyIn(0), 1, 0).Err() == nil {
 			t.Fatal("a write to a dead master has worked")
 		}
 		const want = "0-1,5461-10922"

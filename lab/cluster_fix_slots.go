@@ -47,7 +47,7 @@ func fixSlots(ctx context.Context, l *Lab) (answer string, err error) {
 	defer cancel()
 	timeout := l.life.WaitUntilMet(waiting, say.Textf("closing open slots", "完成槽的迁移"), func() (missing []say.Text) {
 		v := l.viewToJudge(ctx)
-		if missing, err = (slotFixer{l, v}).fix(ctx, []Slots{{First: 0, Last: SlotCount - 1}}); err != nil {
+		if missing, err = (slotFixer{l, v}).fix(ctx, []Slots{{First: 0, Last: view.SlotCount - 1}}); err != nil {
 			return nil
 		}
 		if len(missing) > 0 {
@@ -158,7 +158,7 @@ func (f slotFixer) carryOut(ctx context.Context, masters []NodeView, r clusterad
 	}
 	for _, n := range masters {
 		marked := slices.DeleteFunc(slices.Clone(r.Slots), func(s int) bool {
-			return !slices.ContainsFunc(n.Cluster.Open, func(o OpenSlot) bool { return o.Slot == s })
+			return !slices.ContainsFunc(n.Cluster.Open, func(o view.OpenSlot) bool { return o.Slot == s })
 		})
 		err := adminNode(f.lab.MustNode(n.ID)).SetSlots(ctx, marked, "STABLE")
 		if err != nil && !admin.IsReplicaNow(err) {

@@ -70,7 +70,7 @@ func (l *Lab) FindMove(ctx context.Context, number int) (*SlotMove, error) {
 	if err != nil {
 		return nil, err
 	}
-	var open OpenSlot
+	var open view.OpenSlot
 	knows := map[string]bool{}
 	for _, n := range view.ClusterNodes(v) {
 		for _, o := range n.Cluster.Open {

@@ -47,7 +47,7 @@ const batchInterval = 300 * time.Millisecond
 func (m Move) slotsAtOnce(of int) int {
 	limit := maxOpenSlots
 	if m.Atomic {
-		limit = SlotCount
+		limit = view.SlotCount
 	}
 	if m.Over <= 0 {
 		return limit

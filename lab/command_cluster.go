@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"redislab/lab/say"
+	"redislab/lab/view"
 )
 
 // parsePlan parses "plan", which shows the cluster that would be made of the lab's nodes, or of one node on each of the hosts named.
@@ -82,7 +83,7 @@ func parseReshard(args []string) (commandFunc, error) {
 			"需要槽的数量、现在的主节点和接收槽的主节点")
 	}
 	count, err := strconv.Atoi(args[0])
-	if err != nil || count < 1 || count > SlotCount {
+	if err != nil || count < 1 || count > view.SlotCount {
 		return nil, say.Errorf("%q is not a number of slots", "%q 不是槽的数量", args[0])
 	}
 	return commandReplyingOK(func(ctx context.Context, l *Lab) error {
@@ -118,8 +119,8 @@ func withSlot(f func(ctx context.Context, l *Lab, slot int, arg string) error) c
 			return nil, say.Errorf("want two words", "需要两个参数")
 		}
 		slot, err := strconv.Atoi(args[0])
-		if err != nil || slot < 0 || slot >= SlotCount {
-			return nil, say.Errorf("%q is not a slot: use 0 to %d", "%q 不是槽的编号：请使用 0 到 %d", args[0], SlotCount-1)
+		if err != nil || slot < 0 || slot >= view.SlotCount {
+			return nil, say.Errorf("%q is not a slot: use 0 to %d", "%q 不是槽的编号：请使用 0 到 %d", args[0], view.SlotCount-1)
 		}
 		return commandReplyingOK(func(ctx context.Context, l *Lab) error { return f(ctx, l, slot, args[1]) }), nil
 	}

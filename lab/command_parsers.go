@@ -14,6 +14,7 @@ import (
 	"redislab/lab/internal/load"
 	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
+	"redislab/lab/view"
 )
 
 func ignoringContext(f func(*Node) error) func(*Node, context.Context) error {
@@ -79,11 +80,11 @@ func parseIsolate(args []string) (commandFunc, error) {
 	if len(args) == 0 {
 		return nil, say.Errorf("want a node, and a class of links if only that is meant", "需要一个节点；只针对某类链路时，再加上类别")
 	}
-	return faultOnClasses(Fault{Kind: rule.Cut, From: args[0], To: rule.AnyNode}, args[1:])
+	return faultOnClasses(view.Fault{Kind: rule.Cut, From: args[0], To: rule.AnyNode}, args[1:])
 }
 
 // faultOnClasses returns the command that applies a rule to the named classes, or else to the rule's own.
-func faultOnClasses(rule Fault, names []string) (commandFunc, error) {
+func faultOnClasses(rule view.Fault, names []string) (commandFunc, error) {
 	classes := lists.Map(names, func(name string) Class { return Class(name) })
 	for _, class := range classes {
 		rule.Class = class

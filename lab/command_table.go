@@ -333,7 +333,7 @@ func speedNeeds(_ Backend, args []string) Capability {
 }
 
 func advanceNeeds(b Backend, _ []string) Capability {
-	if _, ok := b.(Advancer); ok {
+	if _, ok := b.(backend.Advancer); ok {
 		return ""
 	}
 	return CanAnswer

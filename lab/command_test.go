@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
@@ -18,7 +19,7 @@ import (
 )
 
 func TestCommandsRun(t *testing.T) {
-	pair := lab.Topology{Nodes: []lab.NodeSpec{{ID: "node-1"}, {ID: "node-2", Follows: "node-1"}}}
+	pair := lab.Topology{Nodes: []backend.NodeSpec{{ID: "node-1"}, {ID: "node-2", Follows: "node-1"}}}
 	inproc.Simulate(t, pair, func(t *testing.T, l *lab.Lab) {
 		for _, c := range []struct{ line, faults string }{
 			{"pause node-2", ""}, {"resume node-2", ""}, {"kill node-2", ""}, {"restart node-2", ""}, {"stop node-2", ""}, {"restart node-2", ""},
@@ -112,7 +113,7 @@ func TestPlanThenCreate(t *testing.T) {
 
 func TestWriteBytesGrowsTheStream(t *testing.T) {
 	inproc.Bubble(t, func(t *testing.T) {
-		l := lab.Run(t, lab.OneToOne().With(lab.Directive{Name: "repl-ping-replica-period", Value: "3600"}), inproc.Sim())
+		l := lab.Run(t, lab.OneToOne().With(backend.Directive{Name: "repl-ping-replica-period", Value: "3600"}), inproc.Sim())
 		m := l.MustNode("node-1")
 		offset := func() int64 {
 			info, err := m.Info(t.Context(), "replication")
@@ -144,7 +145,7 @@ func TestWriteBytesGrowsTheStream(t *testing.T) {
 func TestNodesJoinAndLeaveACluster(t *testing.T) {
 	inproc.Simulate(t, lab.Cluster(3, 0), func(t *testing.T, l *lab.Lab) {
 		ctx := t.Context()
-		if _, err := l.AddNode(ctx, lab.NodeSpec{ID: "node-4", Cluster: true, Alone: true}); err != nil {
+		if _, err := l.AddNode(ctx, backend.NodeSpec{ID: "node-4", Cluster: true, Alone: true}); err != nil {
 			t.Fatal(err)
 		}
 		if asked := l.ClusterOptions("client").Addrs; len(asked) != 3 {
@@ -176,7 +177,7 @@ func TestNodesJoinAndLeaveACluster(t *testing.T) {
 
 func TestAddNodeFailsWithoutPeers(t *testing.T) {
 	inproc.Simulate(t, lab.Cluster(1, 0), func(t *testing.T, l *lab.Lab) {
-		if _, err := l.AddNode(t.Context(), lab.NodeSpec{ID: "node-2", Cluster: true, Alone: true}); err != nil {
+		if _, err := l.AddNode(t.Context(), backend.NodeSpec{ID: "node-2", Cluster: true, Alone: true}); err != nil {
 			t.Fatal(err)
 		}
 		if err := l.MustNode("node-1").Kill(); err != nil {

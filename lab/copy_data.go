@@ -10,6 +10,7 @@ import (
 	"redislab/lab/backend"
 	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
+	"redislab/lab/view"
 )
 
 // CopyData gives each node a folder below dir with a copy of its files, except for its log. The snapshot in that copy
@@ -77,7 +78,7 @@ func (n *Node) whileResumedAlone(f func() error) error {
 		return err
 	}
 	err := f()
-	if pauseErr := n.setPaused("pause", StatePaused, EventPaused, Instance.Pause); pauseErr != nil {
+	if pauseErr := n.setPaused("pause", StatePaused, EventPaused, backend.Instance.Pause); pauseErr != nil {
 		return errors.Join(err, pauseErr) // the cut stays, and protects the data
 	}
 	if !l.backend.Capabilities().Faults || slices.Contains(before, n.isolation()) {
@@ -85,7 +86,7 @@ func (n *Node) whileResumedAlone(f func() error) error {
 	}
 	l.backend.Faults().HealLink(n.ID(), rule.AnyNode) // this also ends the user's faults between these ends
 	left := l.Faults()
-	ended := slices.DeleteFunc(before, func(f Fault) bool { return slices.Contains(left, f) })
+	ended := slices.DeleteFunc(before, func(f view.Fault) bool { return slices.Contains(left, f) })
 	return errors.Join(err, l.restoreFaults(ended))
 }
 
@@ -101,6 +102,6 @@ func (n *Node) resumeAloneLocked() error {
 	return n.resumeLocked()
 }
 
-func (n *Node) isolation() Fault {
-	return Fault{Kind: rule.Cut, From: n.ID(), To: rule.AnyNode}
+func (n *Node) isolation() view.Fault {
+	return view.Fault{Kind: rule.Cut, From: n.ID(), To: rule.AnyNode}
 }

@@ -5,6 +5,7 @@ import (
 	"sync"
 	"testing"
 
+	"redislab/lab/view"
 	"redislab/node/event"
 )
 
@@ -14,7 +15,7 @@ type crashReports struct {
 	reports []string
 }
 
-func (c *crashReports) recordIfCrash(id string, o Observation) {
+func (c *crashReports) recordIfCrash(id string, o view.Observation) {
 	if o.Kind != event.Crashed || o.Fields["wanted"] == "true" {
 		return
 	}

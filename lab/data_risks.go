@@ -35,7 +35,7 @@ func (n *Node) dataRisks(seen NodeView) (risks []say.Text) {
 	case seen.State == StateUp && seen.Silent:
 		risks = append(risks, say.Textf("%s does not answer", "%s 没有响应", n.ID()))
 	}
-	if seen.DNS != (DNSFault{}) {
+	if seen.DNS != (view.DNSFault{}) {
 		risks = append(risks, say.Textf("the name of %s has a DNS fault", "%s 的域名有 DNS 故障", n.ID()))
 	}
 	if seen.Answers() && seen.Role == Master && n.damage.get() != (damageState{}) {

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"redislab/lab/backend"
 	"redislab/lab/internal/adminconn"
 	"redislab/lab/internal/adopt"
 	"redislab/lab/internal/caller"
@@ -134,7 +135,7 @@ func (l *Lab) IsSilent(end, addr string) bool {
 
 // isCut reports whether a link is cut in at least one direction.
 func (l *Lab) isCut(a, b string, class Class) bool {
-	return slices.ContainsFunc(l.Faults(), func(f Fault) bool {
+	return slices.ContainsFunc(l.Faults(), func(f view.Fault) bool {
 		return f.Kind == rule.Cut && (f.Touches(a, b, class) || f.Touches(b, a, class))
 	})
 }
@@ -198,7 +199,7 @@ func (l *Lab) TLSConfig() *tls.Config { return l.clientTLS.Clone() }
 //	defer server.Close()
 //	client := &http.Client{Transport: &http.Transport{DialContext: l.Dialer("client-web")}}
 func (l *Lab) Listen(id string) (net.Listener, error) {
-	b, ok := l.backend.(Listener)
+	b, ok := l.backend.(backend.Listener)
 	if !ok {
 		return nil, fmt.Errorf("listening as %s: %w on %s", id, ErrUnsupported, l.backend.Name())
 	}

@@ -21,7 +21,7 @@
 //   - Time: [Lab.Advance] and [Lab.SetTime] age all keys at once. [Lab.ControlClock] pauses, steps and speeds up the
 //     nodes' clock.
 //
-// The aliases for names in packages [view] and [backend] mostly serve backends, and programs that display a lab.
+// The types that a test meets most often in packages [view] and [backend] also have a name here.
 //
 // # Clients
 //

@@ -104,7 +104,7 @@ func (h endpointHost) TrueMaster(ctx context.Context) (id, addr string) {
 	l.pollAllNodes(ctx, viewTimeout, false)
 	v, byAddr := View{At: l.Clock().Now()}, l.addresses.NodeIDs()
 	for _, n := range l.Nodes() {
-		isBehind := func(w Watch) bool { return slices.Contains(nodes, l.Node(w.Master)) }
+		isBehind := func(w backend.Watch) bool { return slices.Contains(nodes, l.Node(w.Master)) }
 		if slices.Contains(nodes, n) || slices.ContainsFunc(n.planned().Watches, isBehind) {
 			v.Nodes = append(v.Nodes, l.nodeView(n, byAddr))
 		}

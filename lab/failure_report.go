@@ -98,7 +98,7 @@ func (l *Lab) lastEvents(v View) string {
 	for i := range v.Nodes { // events name a sentinel by its run ID, which a dead one no longer tells
 		n := &v.Nodes[i]
 		if n.Role == SentinelRole && n.Sentinel == nil {
-			n.Sentinel = &SentinelView{MyID: l.clusterOrSentinelID(n.ID)}
+			n.Sentinel = &view.SentinelView{MyID: l.clusterOrSentinelID(n.ID)}
 		}
 	}
 	firstSeq := l.currentTest().firstSeq

@@ -10,6 +10,7 @@ import (
 	"redislab/lab/inproc"
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/testkit"
+	"redislab/lab/view"
 )
 
 // faultExample has lines, separated by "; ". The one that begins with the command's name is the example.
@@ -148,7 +149,7 @@ func TestHealNamesWhatItLeaves(t *testing.T) {
 }
 
 func TestRecordedLineRepeatsAllClasses(t *testing.T) {
-	both := []lab.Class{lab.BusLink, lab.ReplicationLink}
+	both := []view.Class{view.BusLink, view.ReplicationLink}
 	const a, b = "node-1", "node-5"
 	inproc.Simulate(t, lab.Cluster(3, 1), func(t *testing.T, l *lab.Lab) {
 		for _, c := range []struct {
@@ -156,14 +157,14 @@ func TestRecordedLineRepeatsAllClasses(t *testing.T) {
 			apply func() error
 		}{
 			{"cut node-1 node-5", func() error { return l.Cut(a, b) }},
-			{"cut node-1 node-5 bus", func() error { return l.Cut(a, b, lab.BusLink) }},
+			{"cut node-1 node-5 bus", func() error { return l.Cut(a, b, view.BusLink) }},
 			{"cut node-1 node-5 bus replication", func() error { return l.Cut("slot:0", b, both...) }},
 			{"cut-one-way node-1 node-5 bus replication", func() error { return l.CutOneWay(a, b, both...) }},
 			{"cut node-1 * bus replication", func() error { return l.Isolate(a, both...) }},
 			{"cut node-1 * bus replication", func() error {
 				return l.Do(t.Context(), "isolate node-1 bus replication")
 			}},
-			{"cut node-1 client client bus", func() error { return l.Cut(a, "client", lab.ClientLink, lab.BusLink) }},
+			{"cut node-1 client client bus", func() error { return l.Cut(a, "client", view.ClientLink, view.BusLink) }},
 			{"delay node-1 node-5 1s bus replication", func() error { return l.Delay(a, b, time.Second, both...) }},
 			{"drop node-1 node-5 0.5 bus replication", func() error { return l.Drop(a, b, 0.5, both...) }},
 			{"bandwidth node-1 node-5 1kb bus replication", func() error { return l.Bandwidth(a, b, 1024, both...) }},

@@ -200,8 +200,8 @@ func (l *Lab) findByKeyOrSlot(ctx context.Context, name string) (*Node, error) {
 	}
 	if text, ok := strings.CutPrefix(name, "slot:"); ok {
 		slot, err := strconv.Atoi(text)
-		if err != nil || slot < 0 || slot >= SlotCount {
-			return nil, say.Errorf("%s is not a slot: use 0 to %d", "%s 不是槽的编号：请使用 0 到 %d", text, SlotCount-1)
+		if err != nil || slot < 0 || slot >= view.SlotCount {
+			return nil, say.Errorf("%s is not a slot: use 0 to %d", "%s 不是槽的编号：请使用 0 到 %d", text, view.SlotCount-1)
 		}
 		return l.FindOwner(ctx, slot)
 	}

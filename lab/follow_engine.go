@@ -22,7 +22,7 @@ func (n *Node) lockProcess() {
 	}
 }
 
-// catchUp is [LaunchSpec.CatchUp].
+// catchUp is [backend.LaunchSpec.CatchUp].
 func (n *Node) catchUp() {
 	n.lockProcess()
 	n.process.Unlock()

@@ -19,7 +19,7 @@ func (n *Node) forgetInCluster(ctx context.Context) []say.Text {
 	l := n.lab
 	v, command := l.viewToJudge(ctx), []string{"CLUSTER", "FORGET", n.ClusterID()}
 	knows := func(o NodeView) bool {
-		isGone := func(m Member) bool { return m.ID == n.ClusterID() }
+		isGone := func(m view.Member) bool { return m.ID == n.ClusterID() }
 		return o.Cluster != nil && slices.ContainsFunc(o.Cluster.Members, isGone)
 	}
 	if !slices.ContainsFunc(v.Nodes, knows) {

@@ -11,9 +11,6 @@ import (
 	"redislab/lab/view"
 )
 
-// DNSFault is what is wrong with the answers for a node's host name.
-type DNSFault = view.DNSFault
-
 // EventDNS reports that the answers for a node's host name have changed.
 const EventDNS = view.EventDNS
 
@@ -31,7 +28,7 @@ func (l *Lab) LookupHost(ctx context.Context, host string) (ip string, err error
 // faults of a name, it lasts until [Node.RepairDNS], [Node.Repair] or [Lab.Heal].
 func (n *Node) StaleDNS() error {
 	ip := n.Host()
-	return n.changeDNS("stale", 0, func(f *DNSFault) {
+	return n.changeDNS("stale", 0, func(f *view.DNSFault) {
 		if f.Stale == "" {
 			f.Stale, f.Missing = ip, false
 		}
@@ -40,7 +37,7 @@ func (n *Node) StaleDNS() error {
 
 // DropDNS makes the node's host name unknown, like that of a deleted pod or a stopped container.
 func (n *Node) DropDNS() error {
-	return n.changeDNS("missing", 0, func(f *DNSFault) { f.Stale, f.Missing = "", true })
+	return n.changeDNS("missing", 0, func(f *view.DNSFault) { f.Stale, f.Missing = "", true })
 }
 
 // SlowDNS makes every answer for the node's host name take d, also a stale or missing one. As in Redis, a node or sentinel that asks does nothing
@@ -49,7 +46,7 @@ func (n *Node) SlowDNS(d time.Duration) error {
 	if err := validateDNSDelay(d); err != nil {
 		return n.lab.record(n.change("dns", ""), failsThroughAll, err)
 	}
-	return n.changeDNS("slow "+d.String(), d, func(f *DNSFault) { f.Slow = d })
+	return n.changeDNS("slow "+d.String(), d, func(f *view.DNSFault) { f.Slow = d })
 }
 
 // maxDNSDelay is the longest time for which the C library's resolver waits for an answer.
@@ -64,12 +61,12 @@ func validateDNSDelay(d time.Duration) error {
 
 // RepairDNS ends the faults of the node's host name. A look-up that is under way still takes its time.
 func (n *Node) RepairDNS() {
-	hadFault := n.lab.names.Fault(n.ID()) != DNSFault{}
+	hadFault := n.lab.names.Fault(n.ID()) != view.DNSFault{}
 	n.lab.names.Repair(n)
 	_ = n.lab.record(namedRepair("dns "+n.ID()+" ok", hadFault), failsIfUnknown, nil) // it returns the nil
 }
 
-func (n *Node) changeDNS(words string, delay time.Duration, change func(*DNSFault)) error {
+func (n *Node) changeDNS(words string, delay time.Duration, change func(*view.DNSFault)) error {
 	l := n.lab
 	f := faultlog.Fault{Line: "dns " + n.ID() + " " + words, Undo: "dns " + n.ID() + " ok", Meets: faultlog.Lookups}
 	f.OtherUndos = []string{"repair " + n.ID()}

@@ -14,6 +14,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/view"
 )
 
 const namedSentinels = "sentinel names=yes down-after-milliseconds=2000"
@@ -78,7 +79,7 @@ func TestDNSFaultSaysWhenNoNodeUsesNames(t *testing.T) {
 	for topology, want := range map[string]bool{"one-to-one": true, "one-to-one names=yes": false} {
 		inproc.Simulate(t, topologyOf(t, topology), func(t *testing.T, l *lab.Lab) {
 			doAll(t, l, "dns node-1 missing")
-			got := slices.ContainsFunc(l.Events(), func(e lab.Event) bool { return e.Kind == lab.EventDNS && strings.Contains(e.Text, "names=yes") })
+			got := slices.ContainsFunc(l.Events(), func(e view.Event) bool { return e.Kind == lab.EventDNS && strings.Contains(e.Text, "names=yes") })
 			if got != want {
 				t.Errorf("%s: the event advises names=yes: %v, want %v", topology, got, want)
 			}
@@ -163,7 +164,7 @@ func TestSlowLookupsPutSentinelsIntoTilt(t *testing.T) {
 			t.Errorf("the lab waited %s for a blocked sentinel", took)
 		}
 		doAll(t, l, "settle")
-		if !slices.ContainsFunc(l.Events(), func(e lab.Event) bool { return e.Kind == lab.EventDNS && e.Fields["state"] == "ok" }) {
+		if !slices.ContainsFunc(l.Events(), func(e view.Event) bool { return e.Kind == lab.EventDNS && e.Fields["state"] == "ok" }) {
 			t.Error("no event reports the repair of the names")
 		}
 	})

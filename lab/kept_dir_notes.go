@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"redislab/lab/backend"
 	"redislab/lab/internal/holdings"
 	"redislab/lab/internal/keptdir"
 	"redislab/lab/view"
@@ -130,7 +131,7 @@ func leaveNoteInCopy(n *Node, path string, hasFreshSnapshot bool) {
 
 // isAOFUpToDate is for a node that runs or is paused.
 func isAOFUpToDate(n *Node) bool {
-	if n.damage.get().Disk != (DiskFault{}) {
+	if n.damage.get().Disk != (backend.DiskFault{}) {
 		return false
 	}
 	if n.State() == StatePaused {

@@ -3,6 +3,8 @@ package lab
 import (
 	"sync"
 	"time"
+
+	"redislab/lab/backend"
 )
 
 // keyClock is the time by which keys expire. It differs from the lab's clock only on a backend that is an Advancer.
@@ -22,7 +24,7 @@ type savedKeyTime struct {
 // advanceRounding is what a backend adds to each Advance.
 const advanceRounding = time.Millisecond
 
-func (c *keyClock) advance(b Advancer, d time.Duration) {
+func (c *keyClock) advance(b backend.Advancer, d time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	b.Advance(d)
@@ -31,7 +33,7 @@ func (c *keyClock) advance(b Advancer, d time.Duration) {
 
 // set moves the keys' time to t, also backward.
 func (c *keyClock) set(t time.Time) {
-	b, ok := c.backend.(Advancer)
+	b, ok := c.backend.(backend.Advancer)
 	if !ok {
 		return
 	}

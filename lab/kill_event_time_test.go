@@ -7,22 +7,24 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
+	"redislab/lab/view"
 )
 
 // slowKillBackend takes some time to report that a node is dead, like a container engine.
 type slowKillBackend struct {
-	lab.Backend
+	backend.Backend
 	killRequestedAt chan time.Time
 }
 
-func (e slowKillBackend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance, error) {
+func (e slowKillBackend) Launch(ctx context.Context, spec backend.LaunchSpec) (backend.Instance, error) {
 	i, err := e.Backend.Launch(ctx, spec)
 	return slowKillInstance{i, e.killRequestedAt}, err
 }
 
 type slowKillInstance struct {
-	lab.Instance
+	backend.Instance
 	killRequestedAt chan time.Time
 }
 
@@ -40,7 +42,7 @@ func TestKillEventHasTimeOfRequest(t *testing.T) {
 		t.Fatal(err)
 	}
 	events := l.Events()
-	at := slices.IndexFunc(events, func(e lab.Event) bool { return e.Kind == lab.EventKilled })
+	at := slices.IndexFunc(events, func(e view.Event) bool { return e.Kind == lab.EventKilled })
 	if at < 0 || events[at].At.After(<-e.killRequestedAt) {
 		t.Errorf("the node was killed later than asked: %v, want a kill event no later than the request", events)
 	}

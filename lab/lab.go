@@ -12,6 +12,8 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"redislab/lab/backend"
+	"redislab/lab/clock"
 	"redislab/lab/internal/addresses"
 	"redislab/lab/internal/adopt"
 	"redislab/lab/internal/answers"
@@ -132,7 +134,7 @@ func (l *Lab) Sentinels() (sentinels []*Node) {
 func (l *Lab) Backend() Backend { return l.backend }
 
 // Clock returns the clock that the nodes use.
-func (l *Lab) Clock() Clock { return l.backend.Clock() }
+func (l *Lab) Clock() clock.Clock { return l.backend.Clock() }
 
 // ControlClock returns the lab's clock if it can be paused and stepped. Otherwise it returns false.
 func (l *Lab) ControlClock() (ControlClock, bool) {
@@ -165,7 +167,7 @@ func (l *Lab) KeepsDir() bool { return !l.isTempDir }
 
 // syncNodeFiles brings the lab's folder up to date, if the nodes don't write into it themselves.
 func (l *Lab) syncNodeFiles() {
-	if c, ok := l.backend.(FileCopier); ok {
+	if c, ok := l.backend.(backend.FileCopier); ok {
 		c.CopyFiles()
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/lab/internal/members"
 	"redislab/lab/internal/testkit"
@@ -116,7 +117,7 @@ func TestAnotherMasterInTheTopologyWins(t *testing.T) {
 		l := lab.Run(t, lab.OneToMany(2), inproc.Sim(), lab.Dir(dir))
 		playWithAddrs(t, l, "@node-1 FAILOVER TO <node-2>; wait 2s")
 		testkit.Must(t, l.Close())
-		chosen := lab.Topology{Nodes: []lab.NodeSpec{
+		chosen := lab.Topology{Nodes: []backend.NodeSpec{
 			{ID: "node-1", Follows: "node-3"}, {ID: "node-2", Follows: "node-3"}, {ID: "node-3"},
 		}}
 		testkit.Equal(t, "master", masterAtNextStart(t, chosen, dir), "node-3")

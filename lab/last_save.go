@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"redislab/lab/backend"
 	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 )
@@ -19,7 +20,7 @@ const logInterval = 250 * time.Millisecond
 
 // endWithLastSave ends a data node in a kept folder, and returns an error unless the node has saved as its settings
 // say. The caller locks n.process.
-func endWithLastSave(n *Node, inst Instance) error {
+func endWithLastSave(n *Node, inst backend.Instance) error {
 	if n.State() == StatePaused {
 		if err := n.resumeAloneLocked(); err != nil {
 			n.process.SetEnded(StateKilled, true)
@@ -64,7 +65,7 @@ var refusedShutdown = regexp.MustCompile(`Errors? trying to (save the DB|shut do
 
 // stopUnlessRefused is Instance.Stop, but watches the log. That is the only place where a server says that it can't
 // save, and that it ignores the SIGTERM or ends without its data.
-func stopUnlessRefused(ctx context.Context, n *Node, inst Instance) error {
+func stopUnlessRefused(ctx context.Context, n *Node, inst backend.Instance) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	earlier := lastRefusal(n)

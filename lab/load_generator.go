@@ -7,6 +7,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"redislab/lab/clock"
 	"redislab/lab/internal/ledger"
 	"redislab/lab/internal/load"
 	"redislab/lab/internal/outage"
@@ -66,7 +67,7 @@ type loadHost struct {
 	life     context.Context // of the generator
 }
 
-func (h loadHost) Clock() Clock { return h.observer.lab.Clock() }
+func (h loadHost) Clock() clock.Clock { return h.observer.lab.Clock() }
 
 func (h loadHost) Speed() float64 { return h.observer.lab.Speed() }
 

@@ -6,9 +6,10 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/view"
 )
 
-func loadStatus(t *testing.T, l *lab.Lab, kind lab.LoadKind) lab.LoadStatus {
+func loadStatus(t *testing.T, l *lab.Lab, kind view.LoadKind) view.LoadStatus {
 	t.Helper()
 	for _, s := range l.Loads() {
 		if s.Kind == kind {
@@ -16,7 +17,7 @@ func loadStatus(t *testing.T, l *lab.Lab, kind lab.LoadKind) lab.LoadStatus {
 		}
 	}
 	t.Fatalf("no load of %s runs", kind)
-	return lab.LoadStatus{}
+	return view.LoadStatus{}
 }
 
 func mustDo(t *testing.T, l *lab.Lab, lines ...string) {
@@ -43,29 +44,29 @@ func TestLoadsThroughASplitNetwork(t *testing.T) {
 		}
 		mustDo(t, l, "partition node-1 node-2,node-3,sentinel-1,sentinel-2,sentinel-3")
 		time.Sleep(4 * time.Second)
-		if s := loadStatus(t, l, lab.LoadReads); s.Wrong == 0 {
+		if s := loadStatus(t, l, view.LoadReads); s.Wrong == 0 {
 			t.Errorf("reads from cut-off replicas: %+v, want stale reads", s)
 		}
 		time.Sleep(20 * time.Second)
-		if s := loadStatus(t, l, lab.LoadWrites); s.Wrong == 0 || s.Without > 0 {
+		if s := loadStatus(t, l, view.LoadWrites); s.Wrong == 0 || s.Without > 0 {
 			t.Errorf("writes after the failover: %+v, want lost writes and no outage", s)
 		}
 		mustDo(t, l, "heal")
 		time.Sleep(30 * time.Second)
 		mustDo(t, l, "kill master")
 		time.Sleep(3 * time.Second)
-		if s := loadStatus(t, l, lab.LoadWrites); s.Without < 2*time.Second {
+		if s := loadStatus(t, l, view.LoadWrites); s.Without < 2*time.Second {
 			t.Errorf("without a master: %+v, want Without at least 2s", s)
 		}
 		mustDo(t, l, "load writes 0")
-		before := loadStatus(t, l, lab.LoadWrites)
+		before := loadStatus(t, l, view.LoadWrites)
 		time.Sleep(30 * time.Second)
-		if now := loadStatus(t, l, lab.LoadWrites); now.PerSecond != 0 || now.Without > 0 || now.Done > before.Done+1 {
+		if now := loadStatus(t, l, view.LoadWrites); now.PerSecond != 0 || now.Without > 0 || now.Done > before.Done+1 {
 			t.Errorf("ended at %+v, and then: %+v; want now.PerSecond = 0, now.Without = 0, now.Done at most %v", before, now, before.Done+1)
 		}
 		mustDo(t, l, "load writes 10")
 		time.Sleep(5 * time.Second)
-		if now := loadStatus(t, l, lab.LoadWrites); now.Done < before.Done+40 {
+		if now := loadStatus(t, l, view.LoadWrites); now.Done < before.Done+40 {
 			t.Errorf("begun again at %+v, and then: %+v; want at least %v", before, now, before.Done+40)
 		}
 	})
@@ -77,7 +78,7 @@ func TestLoadsOfACluster(t *testing.T) {
 		time.Sleep(5 * time.Second)
 		mustDo(t, l, "kill node-1")
 		time.Sleep(time.Second)
-		if s := loadStatus(t, l, lab.LoadWrites); s.Without == 0 {
+		if s := loadStatus(t, l, view.LoadWrites); s.Without == 0 {
 			t.Errorf("a third of the slots has no master: %+v, want an outage", s)
 		}
 		v := l.View(t.Context()) // the picture and the figures tell the same

@@ -38,7 +38,7 @@ func (t Topology) loadShards() (shards []load.Shard) {
 		}
 	}
 	if i := slices.IndexFunc(t.Nodes, func(n NodeSpec) bool { return n.Cluster }); i >= 0 && len(shards) == 0 { // it has yet to be created
-		shards = []load.Shard{{Name: t.Nodes[i].ID, Slots: []Slots{{Last: SlotCount - 1}}}}
+		shards = []load.Shard{{Name: t.Nodes[i].ID, Slots: []Slots{{Last: view.SlotCount - 1}}}}
 	}
 	for _, g := range t.dataGroups() {
 		shards = append(shards, g.shard)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/lab/internal/testkit"
 	"redislab/lab/proc"
@@ -39,7 +40,7 @@ func TestAKeptFolderRecordsCommandsButNoMethods(t *testing.T) {
 	dir, copied := t.TempDir(), t.TempDir()
 	inproc.Bubble(t, func(t *testing.T) {
 		l := lab.Run(t, lab.OneToOne(), inproc.Sim(), lab.Dir(dir))
-		_, err := l.AddNode(t.Context(), lab.NodeSpec{ID: "x", Follows: "node-1"})
+		_, err := l.AddNode(t.Context(), backend.NodeSpec{ID: "x", Follows: "node-1"})
 		testkit.Must(t, err)
 		testkit.Must(t, l.RemoveNode(t.Context(), "node-2"))
 		doAll(t, l, "new-node y replica-of node-1", "@node-1 SET k v", "wait-ready")
@@ -59,7 +60,7 @@ func TestAddNodeAnswersWhenTheNodeCanTakeSlots(t *testing.T) {
 		for _, n := range l.Nodes() {
 			doAll(t, l, "@"+n.ID()+" FUNCTION LOAD "+library)
 		}
-		_, err := l.AddNode(t.Context(), lab.NodeSpec{ID: "node-4", Cluster: true})
+		_, err := l.AddNode(t.Context(), backend.NodeSpec{ID: "node-4", Cluster: true})
 		testkit.Must(t, err)
 		doAll(t, l, "new-node")
 		testkit.Equal(t, "add-node", testkit.List(l.Exec(t.Context(), "add-node node-5")), "OK, <nil>")
@@ -83,10 +84,10 @@ func TestAddNodeDoesNotWaitForAPausedClock(t *testing.T) {
 
 func TestARemovedSentinelIsForgottenForEveryMaster(t *testing.T) {
 	testset.All.Only(t)
-	topology := lab.Topology{Nodes: []lab.NodeSpec{
+	topology := lab.Topology{Nodes: []backend.NodeSpec{
 		{ID: "node-1"}, {ID: "node-2", Follows: "node-1"}, {ID: "node-3"}, {ID: "node-4", Follows: "node-3"},
 	}}.WithSentinels(3,
-		lab.Watch{Name: "a", Master: "node-1", Quorum: 2}, lab.Watch{Name: "b", Master: "node-3", Quorum: 3})
+		backend.Watch{Name: "a", Master: "node-1", Quorum: 2}, backend.Watch{Name: "b", Master: "node-3", Quorum: 3})
 	inproc.Simulate(t, topology, func(t *testing.T, l *lab.Lab) {
 		testkit.Match(t, "answer", testkit.List(l.Exec(t.Context(), "remove-node sentinel-1")), "OK; …quorum of b…<nil>")
 		for _, n := range l.Sentinels() {

@@ -46,20 +46,20 @@ type savedState struct {
 	Topology Topology  `json:"topology"`
 	Password string    `json:"password,omitempty"`
 
-	Nodes            savedNodes             `json:"nodes"`
-	Roster           *savedRoster           `json:"roster,omitempty"`
-	Configs          map[string]string      `json:"configs,omitempty"` // see Node.SavedConfig
-	Addresses        addresses.Snapshot     `json:"addresses"`
-	DNS              map[string]DNSFault    `json:"dns,omitempty"`
-	Links            []Fault                `json:"links,omitempty"`
-	KeyTime          savedKeyTime           `json:"key_time,omitzero"`
-	Damage           map[string]damageState `json:"damage,omitempty"`
-	Answers          []answers.Rule         `json:"answers,omitempty"`
-	CommandsWithKeys *map[string]bool       `json:"commands_with_keys,omitempty"`
-	Rollout          orchestrate.Rollout    `json:"rollout,omitzero"`
-	Endpoint         []Directive            `json:"endpoint,omitempty"`
-	KnownMasters     []view.Incumbent       `json:"known_masters,omitempty"`
-	LastStamp        ledger.Stamp           `json:"last_stamp,omitempty"` // the data has the stamps up to this one
+	Nodes            savedNodes               `json:"nodes"`
+	Roster           *savedRoster             `json:"roster,omitempty"`
+	Configs          map[string]string        `json:"configs,omitempty"` // see Node.SavedConfig
+	Addresses        addresses.Snapshot       `json:"addresses"`
+	DNS              map[string]view.DNSFault `json:"dns,omitempty"`
+	Links            []view.Fault             `json:"links,omitempty"`
+	KeyTime          savedKeyTime             `json:"key_time,omitzero"`
+	Damage           map[string]damageState   `json:"damage,omitempty"`
+	Answers          []answers.Rule           `json:"answers,omitempty"`
+	CommandsWithKeys *map[string]bool         `json:"commands_with_keys,omitempty"`
+	Rollout          orchestrate.Rollout      `json:"rollout,omitzero"`
+	Endpoint         []Directive              `json:"endpoint,omitempty"`
+	KnownMasters     []view.Incumbent         `json:"known_masters,omitempty"`
+	LastStamp        ledger.Stamp             `json:"last_stamp,omitempty"` // the data has the stamps up to this one
 }
 
 // savedHistory is what had happened in a lab up to a moment.

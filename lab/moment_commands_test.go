@@ -15,6 +15,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/inproc"
 	"redislab/lab/internal/testkit"
+	"redislab/lab/view"
 	"redislab/node/testset"
 )
 
@@ -216,7 +217,7 @@ func observeLab(t *testing.T, l *lab.Lab) labAspects {
 		a.add("dataset", n.DataSet())
 		switch {
 		case n.Spec().Sentinel:
-		case n.State() == lab.StateUp:
+		case n.State() == view.StateUp:
 			a.add("role", seen.Role)
 			a.add("config", strings.Contains(n.SavedConfig(), filepath.Base(l.Dir())))
 			a.addReplies(t.Context(), n)

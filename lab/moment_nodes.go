@@ -11,6 +11,7 @@ import (
 
 	"redislab/lab/backend"
 	"redislab/lab/say"
+	"redislab/lab/view"
 )
 
 // savedNodes is the nodes' part of a moment, by ID: their states, their memory and their files.
@@ -125,8 +126,8 @@ var errNodeChanged = say.Errorf("the node is starting or ending", "节点正在�
 // them. It doesn't lock their processes, since a stop may wait for a clock that is paused.
 func copyNodes(ctx context.Context, imager backend.Imager, nodes []*Node, budget *sizeBudget) (savedNodes, error) {
 	all := savedNodes{}
-	instanceOf := map[*Node]Instance{}
-	var running []Instance
+	instanceOf := map[*Node]backend.Instance{}
+	var running []backend.Instance
 	for _, n := range nodes {
 		saved, inst := n.saveStatus()
 		if saved.isRunning() {
@@ -160,7 +161,7 @@ func (n *Node) copyError(err error) error {
 }
 
 // saveStatus returns what the lab itself knows of the node, and the instance that this is about.
-func (n *Node) saveStatus() (savedNode, Instance) {
+func (n *Node) saveStatus() (savedNode, backend.Instance) {
 	status := n.process.Status()
 	return savedNode{
 		State: status.State, EndedByLab: status.EndedByLab,
@@ -169,7 +170,7 @@ func (n *Node) saveStatus() (savedNode, Instance) {
 }
 
 // takeImage adds the node's memory, if it runs.
-func (s *savedNode) takeImage(inst Instance, take backend.TakeImage, budget *sizeBudget) error {
+func (s *savedNode) takeImage(inst backend.Instance, take backend.TakeImage, budget *sizeBudget) error {
 	if !s.isRunning() {
 		return nil
 	}
@@ -191,8 +192,8 @@ func (s *savedNode) takeImage(inst Instance, take backend.TakeImage, budget *siz
 }
 
 // notePeers adds what a running node knows about the others, as far as its image lacks them.
-func (s *savedNode) notePeers(inst Instance) {
-	if i, ok := inst.(ClusterInstance); ok {
+func (s *savedNode) notePeers(inst backend.Instance) {
+	if i, ok := inst.(backend.ClusterInstance); ok {
 		v, isMember := i.ClusterView()
 		s.ClusterDown = isMember && !v.OK
 	}
@@ -207,8 +208,8 @@ func (s *savedNode) notePeers(inst Instance) {
 }
 
 // busPeers returns the cluster IDs of the other nodes that a node is linked to, and doesn't suspect.
-func busPeers(inst Instance) (ids []string) {
-	member, ok := inst.(ClusterInstance)
+func busPeers(inst backend.Instance) (ids []string) {
+	member, ok := inst.(backend.ClusterInstance)
 	if !ok {
 		return nil
 	}
@@ -223,7 +224,7 @@ func busPeers(inst Instance) (ids []string) {
 }
 
 // mastersConsideredDown returns the addresses of the masters that a sentinel considers down and has not replaced.
-func mastersConsideredDown(inst Instance) (addrs []string) {
+func mastersConsideredDown(inst backend.Instance) (addrs []string) {
 	for _, w := range watchesOf(inst) {
 		if w.SDown && w.Addr != w.Promoted {
 			addrs = append(addrs, w.Addr)
@@ -233,8 +234,8 @@ func mastersConsideredDown(inst Instance) (addrs []string) {
 }
 
 // watchesOf returns what a sentinel knows of its masters; nothing for other nodes.
-func watchesOf(inst Instance) []WatchView {
-	sentinel, ok := inst.(SentinelInstance)
+func watchesOf(inst backend.Instance) []view.WatchView {
+	sentinel, ok := inst.(backend.SentinelInstance)
 	if !ok {
 		return nil
 	}

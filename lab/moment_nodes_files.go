@@ -12,6 +12,7 @@ import (
 	"regexp"
 	"strings"
 
+	"redislab/lab/backend"
 	"redislab/lab/internal/adminconn"
 	"redislab/lab/internal/goredis"
 	"redislab/lab/internal/nodeconf"
@@ -249,7 +250,7 @@ var innerBindPattern = regexp.MustCompile(`(?m)^(bind(?:-source-addr)? +"?)(127\
 
 // withOwnBindAddress returns a saved configuration with the inner address that the node has in this lab. Processes get
 // these addresses in their order, so a removed node shifts them.
-func withOwnBindAddress(config string, place Place) string {
+func withOwnBindAddress(config string, place backend.Place) string {
 	for _, d := range place.Directives {
 		if own := innerBindPattern.FindStringSubmatch(d.Name + " " + d.Value); own != nil {
 			return innerBindPattern.ReplaceAllString(config, "${1}"+own[2])

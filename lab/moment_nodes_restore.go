@@ -246,7 +246,7 @@ func (s savedNodes) waitSuspicionsRestored(ctx context.Context, l *Lab) error {
 
 func (s savedNodes) suspectsAsBefore(sentinel *Node) bool {
 	saved := s[sentinel.ID()]
-	isPending := func(w WatchView) bool { return !w.SDown && slices.Contains(saved.DownAddrs, w.Addr) }
+	isPending := func(w view.WatchView) bool { return !w.SDown && slices.Contains(saved.DownAddrs, w.Addr) }
 	return saved.State != StateUp || !slices.ContainsFunc(watchesOf(sentinel.instance()), isPending)
 }
 

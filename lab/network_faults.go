@@ -22,17 +22,17 @@ import (
 // What was sent over a cut link arrives after Heal, as with TCP, even if its sender was killed in the meantime. So if a write must be lost with
 // its master, keep the cut until there is another master.
 func (l *Lab) Cut(a, b string, classes ...Class) error {
-	return l.applyFault(Fault{Kind: rule.Cut, From: a, To: b}, classes)
+	return l.applyFault(view.Fault{Kind: rule.Cut, From: a, To: b}, classes)
 }
 
 // CutOneWay stops what from sends to to. The other direction keeps working.
 func (l *Lab) CutOneWay(from, to string, classes ...Class) error {
-	return l.applyFault(Fault{Kind: rule.Cut, From: from, To: to, OneWay: true}, classes)
+	return l.applyFault(view.Fault{Kind: rule.Cut, From: from, To: to, OneWay: true}, classes)
 }
 
 // Isolate cuts a node off from every other node, or a zone or host from all nodes outside of it. Clients still reach it, unless you also call Cut(id, lab.ClientEnd).
 func (l *Lab) Isolate(id string, classes ...Class) error {
-	return l.applyFault(Fault{Kind: rule.Cut, From: id, To: rule.AnyNode}, classes)
+	return l.applyFault(view.Fault{Kind: rule.Cut, From: id, To: rule.AnyNode}, classes)
 }
 
 // Partition cuts every link between nodes of different groups. Nodes that are in no group keep all their links.
@@ -58,7 +58,7 @@ func (l *Lab) partition(entry *faultlog.Fault, groups [][]string) error {
 		for _, other := range sides[i+1:] {
 			for _, a := range g {
 				for _, b := range other {
-					if err := l.applyRule(entry, Fault{Kind: rule.Cut, From: a, To: b}, AnyClass); err != nil {
+					if err := l.applyRule(entry, view.Fault{Kind: rule.Cut, From: a, To: b}, AnyClass); err != nil {
 						return err
 					}
 				}
@@ -82,17 +82,17 @@ func partitionText(sides [][]string) string {
 // Delay makes every byte between two ends arrive later by d, in each direction. So a round trip takes 2d longer, and a new connection
 // that begins with a greeting 4d. d is at most an hour.
 func (l *Lab) Delay(a, b string, d time.Duration, classes ...Class) error {
-	return l.applyFault(Fault{Kind: rule.Delay, From: a, To: b, Delay: d}, classes)
+	return l.applyFault(view.Fault{Kind: rule.Delay, From: a, To: b, Delay: d}, classes)
 }
 
 // Drop loses each packet between two ends with probability p, above 0 and at most 1. Since TCP sends lost packets again after 200 ms, 400
 // ms …, the ends notice stalls, and a reset when a packet is lost too often.
 func (l *Lab) Drop(a, b string, p float64, classes ...Class) error {
-	return l.applyFault(Fault{Kind: rule.Drop, From: a, To: b, Probability: p}, classes)
+	return l.applyFault(view.Fault{Kind: rule.Drop, From: a, To: b, Probability: p}, classes)
 }
 
 // Apply adds a fault, for example one that rule.ParseRule has read from text. [Lab.Do] takes the text itself.
-func (l *Lab) Apply(f Fault) error { return l.applyFault(f, nil) }
+func (l *Lab) Apply(f view.Fault) error { return l.applyFault(f, nil) }
 
 // Heal ends all faults, including those of [Lab.Answer].
 func (l *Lab) Heal() error {
@@ -143,16 +143,16 @@ func (l *Lab) healLink(a, b string) (left string, err error) {
 }
 
 // describeFaultsOn lists the first few faults that name an end of some links, or affect one of those links.
-func describeFaultsOn(links [][2]string, faults []Fault) string {
+func describeFaultsOn(links [][2]string, faults []view.Fault) string {
 	const maxListed = 3
-	isNear := func(f Fault) bool {
+	isNear := func(f view.Fault) bool {
 		return slices.ContainsFunc(links, func(ends [2]string) bool {
 			namesAnEnd := func(end string) bool { return end != rule.AnyNode && slices.Contains(ends[:], end) }
 			isOnLink := f.Touches(ends[0], ends[1], f.Class) || f.Touches(ends[1], ends[0], f.Class)
 			return namesAnEnd(f.From) || namesAnEnd(f.To) || isOnLink
 		})
 	}
-	lines := lists.Map(lists.Filter(faults, isNear), Fault.String)
+	lines := lists.Map(lists.Filter(faults, isNear), view.Fault.String)
 	if len(lines) > maxListed {
 		lines = append(lines[:maxListed], "…")
 	}
@@ -160,7 +160,7 @@ func describeFaultsOn(links [][2]string, faults []Fault) string {
 }
 
 // Faults returns the faults in force.
-func (l *Lab) Faults() []Fault {
+func (l *Lab) Faults() []view.Fault {
 	if plane := l.backend.Faults(); plane != nil {
 		return plane.Rules()
 	}
@@ -168,7 +168,7 @@ func (l *Lab) Faults() []Fault {
 }
 
 // restoreFaults applies faults that Faults has returned, without events.
-func (l *Lab) restoreFaults(faults []Fault) error {
+func (l *Lab) restoreFaults(faults []view.Fault) error {
 	for _, f := range faults {
 		if need, ok := missingCapability(l.backend.Capabilities(), f); ok {
 			return backend.Lacks(l.backend, need)
@@ -181,7 +181,7 @@ func (l *Lab) restoreFaults(faults []Fault) error {
 }
 
 // applyFault applies a fault to some classes of links, and records it.
-func (l *Lab) applyFault(f Fault, classes []Class) error {
+func (l *Lab) applyFault(f view.Fault, classes []Class) error {
 	if len(classes) == 0 {
 		classes = []Class{f.Class}
 	}
@@ -198,7 +198,7 @@ func (l *Lab) applyFault(f Fault, classes []Class) error {
 
 // applyRule applies a fault to some classes of the links between its ends, and adds them to an entry for the record.
 // It gives that entry a line with the real ends, but without the classes.
-func (l *Lab) applyRule(entry *faultlog.Fault, f Fault, classes ...Class) (err error) {
+func (l *Lab) applyRule(entry *faultlog.Fault, f view.Fault, classes ...Class) (err error) {
 	asked := f
 	asked.Class = classes[0]
 	defer func() {
@@ -287,7 +287,7 @@ func (l *Lab) resolveLinks(a, b string) (from, to string, links [][2]string, err
 	return names[0], names[1], links, nil
 }
 
-func missingCapability(c Capabilities, f Fault) (Capability, bool) {
+func missingCapability(c Capabilities, f view.Fault) (Capability, bool) {
 	switch {
 	case !c.Faults:
 		return CanFault, true
@@ -318,7 +318,7 @@ func validatePartitionSides(groups [][]string) error {
 
 // Bandwidth limits the link between two ends to a number of bytes per second, in each direction. The connections of one class share that.
 func (l *Lab) Bandwidth(a, b string, perSecond int64, classes ...Class) error {
-	return l.applyFault(Fault{Kind: rule.Bandwidth, From: a, To: b, Bandwidth: perSecond}, classes)
+	return l.applyFault(view.Fault{Kind: rule.Bandwidth, From: a, To: b, Bandwidth: perSecond}, classes)
 }
 
 // applyBandwidths limits the healthy links of nodes as their settings say.

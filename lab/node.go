@@ -18,6 +18,7 @@ import (
 	"redislab/lab/internal/logfile"
 	"redislab/lab/internal/members"
 	"redislab/lab/internal/nodeconf"
+	"redislab/lab/view"
 	"redislab/node/version"
 )
 
@@ -49,8 +50,8 @@ type Node struct {
 	failoverTimes      map[string]time.Time // LaunchSpec.Tried, likewise
 	startImage         *backend.Image       // LaunchSpec.Image, likewise
 
-	clusterID      string // its ID in the cluster
-	lastSelfMember Member // what it last said about itself in the cluster
+	clusterID      string      // its ID in the cluster
+	lastSelfMember view.Member // what it last said about itself in the cluster
 
 	isSpare    atomic.Bool // redis-cli --cluster has left it out of the cluster
 	isNewcomer bool        // its folder was empty, and it is to join the cluster that other folders have kept
@@ -106,7 +107,7 @@ func (n *Node) PID() int {
 }
 
 // instance returns the node's current or last instance.
-func (n *Node) instance() Instance { return n.process.Status().Instance }
+func (n *Node) instance() backend.Instance { return n.process.Status().Instance }
 
 // ClusterID returns the ID that the node has in the cluster, 40 hexadecimal digits, as far as the lab knows it; "" outside of a cluster.
 func (n *Node) ClusterID() string {
@@ -134,16 +135,16 @@ func (l *Lab) idsByClusterID() map[string]string {
 }
 
 // selfMember returns what the node last said about itself in the cluster. Before its first answer, it returns what the topology says.
-func (n *Node) selfMember() Member {
+func (n *Node) selfMember() view.Member {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.lastSelfMember.ID == "" {
-		return Member{Role: n.spec.Role(), MasterID: n.spec.Follows}
+		return view.Member{Role: n.spec.Role(), MasterID: n.spec.Follows}
 	}
 	return n.lastSelfMember
 }
 
-func (n *Node) setSelfMember(m Member) {
+func (n *Node) setSelfMember(m view.Member) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.lastSelfMember = m

@@ -16,8 +16,10 @@ import (
 	gocmp "github.com/google/go-cmp/cmp"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/clock"
 	"redislab/lab/internal/topology"
+	"redislab/lab/view"
 	"redislab/node/version"
 )
 
@@ -25,9 +27,9 @@ import (
 //
 //	go test ./lab -run TestGeneratedConfigs -rewrite
 func TestGeneratedConfigs(t *testing.T) {
-	ours := lab.Capabilities{Events: true}
-	redis62 := lab.Capabilities{RealRedis: true, Version: version.Redis62}
-	redis72 := lab.Capabilities{RealRedis: true, Version: version.Redis72}
+	ours := backend.Capabilities{Events: true}
+	redis62 := backend.Capabilities{RealRedis: true, Version: version.Redis62}
+	redis72 := backend.Capabilities{RealRedis: true, Version: version.Redis72}
 	var got strings.Builder
 	for _, c := range []struct {
 		name     string
@@ -76,7 +78,7 @@ func shortenIDs(text string) string {
 
 // configRecorder is a backend that runs nothing. It records the files and options that each node would start with.
 type configRecorder struct {
-	can      lab.Capabilities
+	can      backend.Capabilities
 	hasProxy bool // it places nodes as the backends for processes and containers do
 	placed   int
 	launches strings.Builder
@@ -102,19 +104,19 @@ func (r *configRecorder) run(ctx context.Context, t lab.Topology, commands []str
 
 // awaitEnd returns when the lab has noticed that a node has ended.
 func awaitEnd(n *lab.Node) {
-	for n.State() == lab.StateUp {
+	for n.State() == view.StateUp {
 		runtime.Gosched()
 	}
 }
 
-func (r *configRecorder) Place(_ context.Context, s lab.NodeSpec) (lab.Place, error) {
+func (r *configRecorder) Place(_ context.Context, s backend.NodeSpec) (backend.Place, error) {
 	return r.PlaceAt(s, "127.0.0.1", cmp.Or(s.Port, 7001+r.placed))
 }
 
-func (r *configRecorder) PlaceAt(s lab.NodeSpec, ip string, port int) (lab.Place, error) {
+func (r *configRecorder) PlaceAt(s backend.NodeSpec, ip string, port int) (backend.Place, error) {
 	r.placed++
 	port = cmp.Or(port, 6379)
-	p := lab.Place{Addr: fmt.Sprint(ip, ":", port), Directives: []lab.Directive{lab.Set("bind", ip)}}
+	p := backend.Place{Addr: fmt.Sprint(ip, ":", port), Directives: []backend.Directive{lab.Set("bind", ip)}}
 	if s.Cluster {
 		p.Bus = fmt.Sprint(ip, ":", port+10000)
 	}
@@ -122,12 +124,12 @@ func (r *configRecorder) PlaceAt(s lab.NodeSpec, ip string, port int) (lab.Place
 	case r.hasProxy && s.HasOwnIP():
 		p.ListenPort = 9000
 	case r.hasProxy:
-		p.Announce, p.Directives = ip, []lab.Directive{lab.Set("bind", fmt.Sprint("127.0.1.", r.placed))}
+		p.Announce, p.Directives = ip, []backend.Directive{lab.Set("bind", fmt.Sprint("127.0.1.", r.placed))}
 	}
 	return p, nil
 }
 
-func (r *configRecorder) Launch(_ context.Context, s lab.LaunchSpec) (lab.Instance, error) {
+func (r *configRecorder) Launch(_ context.Context, s backend.LaunchSpec) (backend.Instance, error) {
 	config, err := os.ReadFile(s.ConfigFile)
 	members, _ := os.ReadFile(filepath.Join(s.Dir, "nodes.conf")) // only in a cluster
 	title := strings.Join(append([]string{"---", s.ID + "/" + filepath.Base(s.ConfigFile)}, s.Options...), " ")
@@ -136,12 +138,12 @@ func (r *configRecorder) Launch(_ context.Context, s lab.LaunchSpec) (lab.Instan
 	return endedInstance{}, err
 }
 
-func (r *configRecorder) Name() string                   { return "recorder" }
-func (r *configRecorder) Capabilities() lab.Capabilities { return r.can }
-func (r *configRecorder) Faults() lab.FaultPlane         { return nil }
-func (r *configRecorder) Clock() lab.Clock               { return clock.Wall{} }
-func (r *configRecorder) Vacate(lab.Place)               {}
-func (r *configRecorder) Close() error                   { return nil }
+func (r *configRecorder) Name() string                       { return "recorder" }
+func (r *configRecorder) Capabilities() backend.Capabilities { return r.can }
+func (r *configRecorder) Faults() backend.FaultPlane         { return nil }
+func (r *configRecorder) Clock() clock.Clock                 { return clock.Wall{} }
+func (r *configRecorder) Vacate(backend.Place)               {}
+func (r *configRecorder) Close() error                       { return nil }
 
 func (r *configRecorder) Dial(context.Context, string, string) (net.Conn, error) {
 	return nil, errors.New("no node runs")

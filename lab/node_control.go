@@ -95,7 +95,7 @@ func (n *Node) startInstance(ctx context.Context, options []string) error {
 	return n.finishLaunch(ctx, spec, generation)
 }
 
-func (n *Node) beginLaunch(options []string) (spec LaunchSpec, generation int) {
+func (n *Node) beginLaunch(options []string) (spec backend.LaunchSpec, generation int) {
 	generation, fresh := n.process.BeginLaunch()
 	conf, config, ownOptions := n.conf(), n.readConfig(), options
 	image := n.startImage
@@ -110,14 +110,14 @@ func (n *Node) beginLaunch(options []string) (spec LaunchSpec, generation int) {
 	n.logFiles.Add(cmp.Or(logfile.Resolve(n.lab.dir, n.dir, settings["dir"], settings["logfile"]), n.defaultLogFile()))
 	age, tried := n.initialAge, n.failoverTimes
 	n.initialAge, n.failoverTimes = 0, nil
-	return LaunchSpec{
+	return backend.LaunchSpec{
 		ID: n.spec.ID, Addr: n.Addr(), Dir: n.dir, ConfigFile: n.ConfigFile(), LogFile: n.LogFile(), Options: append(options, conf.LabOptions(settings)...),
 		Role: n.spec.Role(), ByName: n.spec.ByName, Bus: n.lease.Place().Bus, Fresh: fresh, Age: age, Tried: tried, TLS: n.lab.clientTLS, Observe: n.publishObservation, Answer: n.nextCannedAnswer, Disk: n.diskFault, Resolve: n.resolve, Own: n.lab.commandHandlers.find,
 		DiskMet: n.damage.countWrite, Image: image, CatchUp: n.catchUp,
 	}, generation
 }
 
-func (n *Node) finishLaunch(ctx context.Context, spec LaunchSpec, generation int) error {
+func (n *Node) finishLaunch(ctx context.Context, spec backend.LaunchSpec, generation int) error {
 	ctx, cancel := n.lab.life.UntilClosed(ctx)
 	defer cancel()
 	inst, err := n.lab.backend.Launch(ctx, spec)
@@ -138,7 +138,7 @@ func (n *Node) finishLaunch(ctx context.Context, spec LaunchSpec, generation int
 }
 
 // noteExit records an instance's end, unless the lab has caused it. The cause is SHUTDOWN, a crash or somebody's kill.
-func (n *Node) noteExit(inst Instance, generation int) {
+func (n *Node) noteExit(inst backend.Instance, generation int) {
 	if n.noteOutsideEnd(generation) || !n.process.Exited(generation, inst.Err()) {
 		return
 	}
@@ -151,7 +151,7 @@ func (n *Node) noteExit(inst Instance, generation int) {
 }
 
 // requireInstance returns the node's instance, paused or not. Its error says that the node does not run.
-func (n *Node) requireInstance(verb string) (Instance, error) {
+func (n *Node) requireInstance(verb string) (backend.Instance, error) {
 	s := n.process.Status()
 	if !s.IsRunning() {
 		return nil, stateErrorf("node %s: cannot %s a node that is %s", "%s：不能执行 %s：节点%s", n.spec.ID, verb, s.State)
@@ -164,7 +164,7 @@ func (n *Node) Kill() error {
 	n.lockProcess()
 	defer n.process.Unlock()
 	asked := n.lab.Clock().Now() // from now on the node is gone, though a container engine may take seconds to say so
-	err := n.terminate("kill", StateKilled, func(i Instance) error { return i.Kill() })
+	err := n.terminate("kill", StateKilled, func(i backend.Instance) error { return i.Kill() })
 	if err == nil {
 		n.publishExitEvent(asked, EventKilled)
 	}
@@ -187,7 +187,7 @@ func (n *Node) stopLocked(ctx context.Context) error {
 		}
 	}
 	access := askWriteAccess(ctx, n)
-	if err := n.terminate("stop", StateStopped, func(i Instance) error { return i.Stop(ctx) }); err != nil {
+	if err := n.terminate("stop", StateStopped, func(i backend.Instance) error { return i.Stop(ctx) }); err != nil {
 		return err
 	}
 	if !n.spec.Cluster { // a cluster redirects writes whatever the setting says
@@ -201,7 +201,7 @@ func (n *Node) publishExitEvent(at time.Time, event string) {
 	n.lab.events.Publish(view.NewEvent(at, n.spec.ID, event, say.Textf("%s %s", "%s %s", n.spec.ID, n.State()), nil))
 }
 
-func (n *Node) terminate(verb string, state NodeState, end func(Instance) error) error {
+func (n *Node) terminate(verb string, state NodeState, end func(backend.Instance) error) error {
 	if _, err := n.requireInstance(verb); err != nil {
 		return err
 	}
@@ -240,7 +240,7 @@ func (n *Node) Pause() error {
 		f.Meters = counted(false)
 		return n.lab.record(f, failsIfDirect, nil)
 	}
-	return n.lab.record(f, failsIfDirect, n.setPaused("pause", StatePaused, EventPaused, Instance.Pause))
+	return n.lab.record(f, failsIfDirect, n.setPaused("pause", StatePaused, EventPaused, backend.Instance.Pause))
 }
 
 // Resume continues a paused node.
@@ -259,10 +259,10 @@ func (n *Node) resumeLocked() error {
 	if n.State() == StateUp {
 		return nil
 	}
-	return n.setPaused("resume", StateUp, EventResumed, func(i Instance) error { return i.Resume() })
+	return n.setPaused("resume", StateUp, EventResumed, func(i backend.Instance) error { return i.Resume() })
 }
 
-func (n *Node) setPaused(verb string, state NodeState, event string, do func(Instance) error) error {
+func (n *Node) setPaused(verb string, state NodeState, event string, do func(backend.Instance) error) error {
 	if !n.lab.backend.Capabilities().Pause {
 		return say.Errorf("node %s: %s: %w", "%s：%s：%w", n.spec.ID, verb, backend.Lacks(n.lab.backend, CanPause))
 	}
@@ -306,7 +306,7 @@ func (n *Node) shutDown() error {
 	return killInstance(n, inst)
 }
 
-func killInstance(n *Node, inst Instance) error {
+func killInstance(n *Node, inst backend.Instance) error {
 	if err := inst.Kill(); err != nil {
 		return say.Errorf("node %s: %w", "%s：%w", n.spec.ID, err)
 	}

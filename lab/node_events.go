@@ -13,7 +13,7 @@ import (
 	"redislab/node/event"
 )
 
-func (n *Node) publishObservation(o Observation) {
+func (n *Node) publishObservation(o view.Observation) {
 	if n.lab.starting.hold.Caused(n.spec.ID, o) {
 		return
 	}
@@ -33,7 +33,7 @@ func (n *Node) publishObservation(o Observation) {
 
 // withNodeIDs returns an event with the lab's IDs of nodes instead of the cluster's. It also adds what nodes leave out: the role of a
 // node that is down, and the master that a replica wants to replace.
-func (n *Node) withNodeIDs(o Observation) Observation {
+func (n *Node) withNodeIDs(o view.Observation) view.Observation {
 	o.Fields = maps.Clone(o.Fields)
 	mentioned := strings.Join(slices.AppendSeq([]string{o.Text}, maps.Values(o.Fields)), " ")
 	for _, other := range n.lab.Nodes() {
@@ -60,7 +60,7 @@ func (n *Node) withNodeIDs(o Observation) Observation {
 }
 
 // withMasterCondition returns o with the condition that its master has now, if o is about the health of a master.
-func (l *Lab) withMasterCondition(o Observation) Observation {
+func (l *Lab) withMasterCondition(o view.Observation) view.Observation {
 	if !o.IsAboutHealth() {
 		return o
 	}

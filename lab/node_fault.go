@@ -12,6 +12,7 @@ import (
 	"redislab/lab/internal/faultlog"
 	"redislab/lab/internal/meter"
 	"redislab/lab/say"
+	"redislab/lab/view"
 	"redislab/node/files"
 )
 
@@ -24,8 +25,8 @@ type damage struct {
 }
 
 type damageState struct {
-	Disk      DiskFault `json:"disk,omitzero"`
-	MaxMemory string    `json:"maxmemory,omitempty"` // the node's own, while FillMemory has replaced it
+	Disk      backend.DiskFault `json:"disk,omitzero"`
+	MaxMemory string            `json:"maxmemory,omitempty"` // the node's own, while FillMemory has replaced it
 }
 
 func (d *damage) get() damageState {
@@ -38,13 +39,13 @@ func (d *damage) update(change func(*damageState)) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	change(&d.state)
-	if d.state.Disk == (DiskFault{}) {
+	if d.state.Disk == (backend.DiskFault{}) {
 		d.failedWrites, d.slowWrites = nil, nil
 	}
 }
 
 // addDiskFault adds a full or a slow disk, and returns the count of the writes that it meets.
-func (d *damage) addDiskFault(f DiskFault) *meter.Meter {
+func (d *damage) addDiskFault(f backend.DiskFault) *meter.Meter {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	writes := new(meter.Meter)
@@ -57,7 +58,7 @@ func (d *damage) addDiskFault(f DiskFault) *meter.Meter {
 }
 
 // countWrite implements LaunchSpec.DiskMet.
-func (d *damage) countWrite(met DiskFault) {
+func (d *damage) countWrite(met backend.DiskFault) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	meters := d.slowWrites
@@ -69,7 +70,7 @@ func (d *damage) countWrite(met DiskFault) {
 	}
 }
 
-func (n *Node) diskFault() DiskFault { return n.damage.get().Disk }
+func (n *Node) diskFault() backend.DiskFault { return n.damage.get().Disk }
 
 // FillDisk makes the node's snapshots and the writes of its append-only file fail, until [Node.Repair]. After the first failure the node refuses
 // writes with MISCONF; with appendfsync always it ends. The log and the configuration can still be written.
@@ -77,7 +78,7 @@ func (n *Node) FillDisk() error {
 	f := n.change("fill-disk", "repair")
 	f.Hint = say.Textf("a node writes only snapshots and, with appendonly=yes, its log", "节点只写快照，以及 appendonly=yes 时的 AOF")
 	text := say.Textf("the disk of %s is full", "%s 的磁盘已满", n.ID())
-	return n.setDiskFault("fill-disk", f, text, DiskFault{Full: true})
+	return n.setDiskFault("fill-disk", f, text, backend.DiskFault{Full: true})
 }
 
 // SlowDisk makes each write of the node's append-only file take d, until [Node.Repair]. All clients wait in the meantime.
@@ -90,10 +91,10 @@ func (n *Node) SlowDisk(d time.Duration) error {
 		return n.lab.record(f, failsThroughAll, err)
 	}
 	text := say.Textf("the disk of %s takes %s for a write", "%s 的磁盘每次写入需要 %s", n.ID(), d)
-	return n.setDiskFault("slow-disk", f, text, DiskFault{Slow: d})
+	return n.setDiskFault("slow-disk", f, text, backend.DiskFault{Slow: d})
 }
 
-func (n *Node) setDiskFault(kind string, f faultlog.Fault, text say.Text, fault DiskFault) error {
+func (n *Node) setDiskFault(kind string, f faultlog.Fault, text say.Text, fault backend.DiskFault) error {
 	err := n.requireDataNode()
 	if !n.lab.backend.Capabilities().Answers {
 		err = say.Errorf("%s works only on nodes in this process: %w", "%s 只能用于本进程中的节点：%w",
@@ -165,7 +166,7 @@ func (n *Node) wipe() error {
 // Repair ends whatever is wrong with the node itself: it starts or resumes the node, and gives it back its disk, its memory and its name. Faults of links end
 // with [Lab.Heal].
 func (n *Node) Repair(ctx context.Context) error {
-	isDamaged := n.damage.get() != damageState{} || n.lab.names.Fault(n.ID()) != DNSFault{}
+	isDamaged := n.damage.get() != damageState{} || n.lab.names.Fault(n.ID()) != view.DNSFault{}
 	f := namedRepair("repair "+n.ID(), isDamaged || n.State() != StateUp)
 	return n.lab.record(f, failsThroughAll, n.repair(ctx))
 }
@@ -173,7 +174,7 @@ func (n *Node) Repair(ctx context.Context) error {
 func (n *Node) repair(ctx context.Context) error {
 	n.lab.names.Repair(n)
 	was := n.damage.get()
-	n.damage.update(func(d *damageState) { d.Disk = DiskFault{} })
+	n.damage.update(func(d *damageState) { d.Disk = backend.DiskFault{} })
 	var err error
 	switch n.State() {
 	case StatePaused:

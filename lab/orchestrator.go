@@ -72,7 +72,7 @@ func (n partNode) KillUnresponsive(ctx context.Context, life int, probeErr error
 		_ = n.lab.Clock().Sleep(grace, orchestrate.SuperviseInterval)
 		n.process.Lock()
 	}
-	end := func(i Instance) error {
+	end := func(i backend.Instance) error {
 		if n.isOnKubernetes() && grace.Err() == nil && i.Stop(grace) == nil {
 			return nil
 		}

@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"redislab/lab/backend"
 	"redislab/lab/internal/addresses"
 	"redislab/lab/internal/adminconn"
 	"redislab/lab/internal/balancer"
@@ -31,6 +32,6 @@ type partNode struct{ *Node }
 func asOrchestrated(n *Node) orchestrate.Node { return partNode{n} }
 
 func (n partNode) IsRunning() bool             { return n.isRunning() }
-func (n partNode) Instance() Instance          { return n.instance() }
+func (n partNode) Instance() backend.Instance  { return n.instance() }
 func (n partNode) AdminConn() *adminconn.Conn  { return n.adminConn() }
 func (n partNode) ReaderConn() *adminconn.Conn { return n.readerConn() }

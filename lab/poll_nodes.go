@@ -21,13 +21,13 @@ func (l *Lab) pollAllNodes(ctx context.Context, limit time.Duration, waitForSile
 
 // NameMembers replaces the cluster's IDs of nodes by the lab's and puts the members in the lab's order. It also remembers what the node
 // says about itself.
-func (n partNode) NameMembers(v *ClusterView) {
+func (n partNode) NameMembers(v *view.ClusterView) {
 	if me := v.Me(); me != nil {
 		v.MyID = me.ID
 		n.setClusterID(me.ID)
 	}
 	names := n.lab.idsByClusterID()
-	if slices.ContainsFunc(v.Members, func(m Member) bool { return names[m.ID] == "" || len(m.Why) > 0 }) { // otherwise no address is looked up
+	if slices.ContainsFunc(v.Members, func(m view.Member) bool { return names[m.ID] == "" || len(m.Why) > 0 }) { // otherwise no address is looked up
 		maps.Copy(names, n.lab.addresses.NodeIDs())
 	}
 	v.NameNodes(names, n.lab.nodeIDs())

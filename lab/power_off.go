@@ -83,13 +83,13 @@ func (n *Node) powerOff(torn bool) error {
 	}
 	inst, ok := n.instance().(poweredInstance)
 	var lost int64
-	end := func(Instance) (err error) { lost, err = inst.PowerOff(torn); return err }
+	end := func(backend.Instance) (err error) { lost, err = inst.PowerOff(torn); return err }
 	at, runs := n.lab.Clock().Now(), n.PID() != 0
 	var err error
 	switch {
 	case !ok && runs:
 		n.restorePower(true) // first, or the peers would see the connections end
-		err = n.terminate("power-off", StateKilled, Instance.Kill)
+		err = n.terminate("power-off", StateKilled, backend.Instance.Kill)
 	case !ok:
 		n.restorePower(true)
 	case runs:

@@ -29,8 +29,8 @@ func (l *Lab) HearMessages(listener message.Listener) (stop func(), err error) {
 	return l.recorder.Listen(listener), nil
 }
 
-func (l *Lab) wiretap() (Wiretap, error) {
-	wire, ok := l.backend.Faults().(Wiretap)
+func (l *Lab) wiretap() (backend.Wiretap, error) {
+	wire, ok := l.backend.Faults().(backend.Wiretap)
 	if !ok || !l.backend.Capabilities().Record {
 		return nil, backend.Lacks(l.backend, CanRecord)
 	}

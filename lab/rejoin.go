@@ -7,6 +7,7 @@ import (
 	"redislab/lab/backend"
 	"redislab/lab/internal/nodeconf"
 	"redislab/lab/say"
+	"redislab/lab/view"
 )
 
 // prepareRestart acts on the settings disk and rejoin before any start of the node but its first. With a lost disk, only the log stays.
@@ -28,7 +29,7 @@ func (n *Node) prepareRestart(ctx context.Context, isNewPod bool) error {
 		if err := n.deleteFiles(); err != nil {
 			return err
 		}
-		n.setSelfMember(Member{})
+		n.setSelfMember(view.Member{})
 		n.lab.publishEvent(n.ID(), EventDiskLost, text, nil)
 	}
 	defer n.lab.syncNodeFiles()

@@ -10,6 +10,7 @@ import (
 	"redislab/lab/internal/load"
 	"redislab/lab/internal/simtime"
 	"redislab/lab/say"
+	"redislab/lab/view"
 )
 
 // Reset returns the lab to its start, for the next test: all nodes start again with their first addresses, roles and settings
@@ -167,7 +168,7 @@ func (n *Node) erase() error {
 	}
 	n.process.Reset()
 	n.logFiles.Mark(n.defaultLogFile())
-	n.setSelfMember(Member{})
+	n.setSelfMember(view.Member{})
 	n.isSpare.Store(false)
 	if n.spec.Cluster {
 		n.setClusterID(n.lab.clusterOrSentinelID(n.spec.ID))

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/lab/internal/testkit"
 	"redislab/node/testset"
@@ -150,7 +151,7 @@ func TestLabsGrowShrinkAndReset(t *testing.T) {
 
 func TestResetAfterAddNodeAndRemoveNode(t *testing.T) {
 	inproc.Simulate(t, lab.Cluster(3, 0), func(t *testing.T, l *lab.Lab) {
-		_, err := l.AddNode(t.Context(), lab.NodeSpec{ID: "node-4", Cluster: true, Follows: "node-2"})
+		_, err := l.AddNode(t.Context(), backend.NodeSpec{ID: "node-4", Cluster: true, Follows: "node-2"})
 		testkit.Must(t, err)
 		testkit.Must(t, l.RemoveNode(t.Context(), "node-1"))
 		doAll(t, l, "reset")
@@ -161,7 +162,7 @@ func TestResetAfterAddNodeAndRemoveNode(t *testing.T) {
 		testkit.Equal(t, "nodes", shortIDs(l), "1 2 3")
 
 		testkit.Must(t, l.RemoveNode(t.Context(), "node-1"))
-		_, err = l.AddNode(t.Context(), lab.NodeSpec{ID: "node-1", Cluster: true, Alone: true})
+		_, err = l.AddNode(t.Context(), backend.NodeSpec{ID: "node-1", Cluster: true, Alone: true})
 		testkit.Must(t, err)
 		testkit.Must(t, l.MasterOf(t, "k").Do(t.Context(), "set", "k", "v").Err())
 		if err := l.Reset(t.Context()); !strings.Contains(fmt.Sprint(err), "nothing was erased") {

@@ -74,7 +74,7 @@ func (l *Lab) IsRollingOut() bool { return l.orchestrator.Rollout().IsUnderWay()
 func (n partNode) StopWithin(ctx, grace context.Context) (life int, canStart bool) {
 	n.lockProcess()
 	defer n.process.Unlock()
-	if n.stopLocked(grace) != nil && ctx.Err() == nil && n.terminate("kill", StateStopped, Instance.Kill) == nil {
+	if n.stopLocked(grace) != nil && ctx.Err() == nil && n.terminate("kill", StateStopped, backend.Instance.Kill) == nil {
 		n.publishExitEvent(n.lab.Clock().Now(), EventStopped)
 	}
 	life, state := n.processStateLocked()

@@ -100,7 +100,7 @@ func randomScenario(t *testing.T, seed int) lab.Scenario {
 
 // playAllLines plays a scenario beside a load, and goes on after lines that the lab refuses.
 func playAllLines(t *testing.T, l *lab.Lab, s lab.Scenario) {
-	if err := l.Load(lab.LoadWrites, lab.ScenarioWritesPerSecond); err != nil {
+	if err := l.Load(view.LoadWrites, lab.ScenarioWritesPerSecond); err != nil {
 		t.Fatal(err)
 	}
 	for _, line := range s.Lines {
@@ -208,7 +208,7 @@ func (p *masterProbe) findings(ctx context.Context) (f probeFindings) {
 		holders := map[string]int{}
 		masters := 0
 		for _, n := range p.lab.Nodes() {
-			if n.State() != lab.StateUp || n.Spec().Sentinel {
+			if n.State() != view.StateUp || n.Spec().Sentinel {
 				continue
 			}
 			replies, err := n.Probe(ctx, []string{"ROLE"}, []string{"LRANGE", key, "0", "-1"})

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"redislab/lab/clock"
 	"redislab/lab/internal/fault"
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/program"
@@ -38,7 +39,7 @@ func (l *Lab) Record(node, line string) {
 var namesNodesPattern = regexp.MustCompile(`(?i)^(replicaof|slaveof|failover|migrate|cluster|sentinel) `)
 
 // add records a line now. For the function that it returns, see finish.
-func (t *typedLineLog) add(c Clock, node, line string) func(ctx context.Context, text string, failed bool) {
+func (t *typedLineLog) add(c clock.Clock, node, line string) func(ctx context.Context, text string, failed bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	typed := TypedLine{c.Now().Sub(t.labStartedAt), node, line}

@@ -12,10 +12,12 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/lab/internal/testkit"
 	"redislab/lab/proc"
 	"redislab/lab/verdict"
+	"redislab/lab/view"
 	"redislab/node/testset"
 )
 
@@ -34,7 +36,7 @@ func verdictsOf(t *testing.T, seed uint64, text string) (all []lab.Verdict) {
 		defer func() { testkit.Must(t, l.Close()) }()
 		testkit.Must(t, l.WaitReady(t.Context()))
 		judge := func(e lab.Expectation) { all = append(all, l.Judge(t.Context(), e, l.CountWrites)) }
-		err = errors.Join(l.Load(lab.LoadWrites, lab.ScenarioWritesPerSecond), s.PlayLines(t.Context(), l, judge))
+		err = errors.Join(l.Load(view.LoadWrites, lab.ScenarioWritesPerSecond), s.PlayLines(t.Context(), l, judge))
 		if err := errors.Join(err, l.Clock().Sleep(t.Context(), lab.ScenarioSettleTime)); err != nil {
 			t.Fatal(err)
 		}
@@ -63,7 +65,7 @@ func TestEveryExpectationCanPassAndFail(t *testing.T) {
 			if topology.name == "cluster" {
 				master = "master-of b"
 			}
-			if i := slices.IndexFunc(parsed.Nodes, func(n lab.NodeSpec) bool { return n.Follows == "node-1" }); i >= 0 {
+			if i := slices.IndexFunc(parsed.Nodes, func(n backend.NodeSpec) bool { return n.Follows == "node-1" }); i >= 0 {
 				replica = parsed.Nodes[i].ID
 			}
 			handover := cmp.Or(topology.handover, "1s @HEIR REPLICAOF NO ONE\n1s @node-1 REPLICAOF {host:HEIR} {port:HEIR}\n10s end")

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/lab/proc"
 	"redislab/node/config"
@@ -37,11 +38,11 @@ func TestQuorumIsASetting(t *testing.T) {
 
 // countingBackend is a backend that counts the nodes that it has started.
 type countingBackend struct {
-	lab.Backend
+	backend.Backend
 	launchCount int
 }
 
-func (b *countingBackend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance, error) {
+func (b *countingBackend) Launch(ctx context.Context, spec backend.LaunchSpec) (backend.Instance, error) {
 	inst, err := b.Backend.Launch(ctx, spec)
 	if err == nil {
 		b.launchCount++
@@ -66,7 +67,7 @@ func wrongSettings() map[string]string {
 	}
 }
 
-func checkStartRefused(t *testing.T, b lab.Backend, topology lab.Topology, want string) {
+func checkStartRefused(t *testing.T, b backend.Backend, topology lab.Topology, want string) {
 	t.Helper()
 	counted := &countingBackend{Backend: b}
 	l, err := lab.Start(t.Context(), topology, counted)
@@ -78,7 +79,7 @@ func checkStartRefused(t *testing.T, b lab.Backend, topology lab.Topology, want 
 	}
 }
 
-func checkWrongSettings(t *testing.T, open func() lab.Backend) {
+func checkWrongSettings(t *testing.T, open func() backend.Backend) {
 	for text, want := range wrongSettings() {
 		topology, err := lab.ParseTopology(text)
 		if err == nil {
@@ -94,12 +95,12 @@ func checkWrongSettings(t *testing.T, open func() lab.Backend) {
 }
 
 func TestWrongSettingsAreNamed(t *testing.T) {
-	checkWrongSettings(t, func() lab.Backend { return inproc.New() })
+	checkWrongSettings(t, func() backend.Backend { return inproc.New() })
 }
 
 func TestWrongSettingsAreNamedOnRedis(t *testing.T) {
 	program := testset.Peer(t, "redis-server")
-	open := func() lab.Backend {
+	open := func() backend.Backend {
 		b, err := proc.RedisAt(program)
 		if err != nil {
 			t.Fatal(err)
@@ -112,16 +113,16 @@ func TestWrongSettingsAreNamedOnRedis(t *testing.T) {
 }
 
 // newerServerBackend is a backend whose server may know directives that the lab doesn't.
-type newerServerBackend struct{ lab.Backend }
+type newerServerBackend struct{ backend.Backend }
 
-func (b newerServerBackend) Capabilities() lab.Capabilities {
+func (b newerServerBackend) Capabilities() backend.Capabilities {
 	c := b.Backend.Capabilities()
 	c.RealRedis, c.Version = true, version.Redis82
 	return c
 }
 
 func TestNewerServersValidateTheirOwnSettings(t *testing.T) {
-	later := lab.Capabilities{RealRedis: true, Version: version.Redis82}
+	later := backend.Capabilities{RealRedis: true, Version: version.Redis82}
 	if err := later.CheckSettings(lab.Sentinel(3, 2, lab.Set("new-in-9", "1")).With(lab.Set("search-workers", "2")).Nodes...); err != nil {
 		t.Error(err)
 	}

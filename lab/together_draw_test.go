@@ -8,6 +8,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/internal/lists"
+	"redislab/lab/view"
 )
 
 // The passwords that a lab may have at its start, and that may be set at the prompt.
@@ -68,33 +69,33 @@ func (d dice) drawTopology(isSimulated bool) string {
 // situation is what a lab looks like when a command is drawn for it.
 type situation struct {
 	dice
-	lab.View
+	view.View
 	topology string
 }
 
-func (s situation) ids(isWanted func(lab.NodeView) bool) []string {
-	return lists.Map(lists.Filter(s.Nodes, isWanted), func(n lab.NodeView) string { return n.ID })
+func (s situation) ids(isWanted func(view.NodeView) bool) []string {
+	return lists.Map(lists.Filter(s.Nodes, isWanted), func(n view.NodeView) string { return n.ID })
 }
 
-func (s situation) any(isWanted func(lab.NodeView) bool) string { return s.pick(s.ids(isWanted)...) }
+func (s situation) any(isWanted func(view.NodeView) bool) string { return s.pick(s.ids(isWanted)...) }
 
-func isUp(n lab.NodeView) bool       { return n.State == lab.StateUp }
-func hasEnded(n lab.NodeView) bool   { return n.Ended() }
-func keepsData(n lab.NodeView) bool  { return n.Role != lab.SentinelRole }
-func servesData(n lab.NodeView) bool { return isUp(n) && keepsData(n) }
-func isReplica(n lab.NodeView) bool  { return isUp(n) && n.Role == lab.Replica }
-func isSentinel(n lab.NodeView) bool { return isUp(n) && !keepsData(n) }
-func isDeadData(n lab.NodeView) bool { return n.Ended() && keepsData(n) }
+func isUp(n view.NodeView) bool       { return n.State == view.StateUp }
+func hasEnded(n view.NodeView) bool   { return n.Ended() }
+func keepsData(n view.NodeView) bool  { return n.Role != view.SentinelRole }
+func servesData(n view.NodeView) bool { return isUp(n) && keepsData(n) }
+func isReplica(n view.NodeView) bool  { return isUp(n) && n.Role == view.Replica }
+func isSentinel(n view.NodeView) bool { return isUp(n) && !keepsData(n) }
+func isDeadData(n view.NodeView) bool { return n.Ended() && keepsData(n) }
 
-func isOutsider(n lab.NodeView) bool {
+func isOutsider(n view.NodeView) bool {
 	return isUp(n) && n.Cluster != nil && len(n.Cluster.Members) == 1
 }
 
-func isMaster(n lab.NodeView) bool { return isUp(n) && n.Role == lab.Master && !isOutsider(n) }
+func isMaster(n view.NodeView) bool { return isUp(n) && n.Role == view.Master && !isOutsider(n) }
 
-func (s situation) hasSlots(n lab.NodeView) bool { return len(s.SlotsOf(n.ID)) > 0 }
+func (s situation) hasSlots(n view.NodeView) bool { return len(s.SlotsOf(n.ID)) > 0 }
 
-func (s situation) takesWrites(n lab.NodeView) bool {
+func (s situation) takesWrites(n view.NodeView) bool {
 	return isMaster(n) && (!s.IsCluster() || s.hasSlots(n))
 }
 
@@ -143,13 +144,13 @@ func undrawnCommands() map[string]string {
 
 func commandDraws() map[string]commandDraw {
 	always := func(args string) func(situation) string { return func(situation) string { return args } }
-	node := func(isWanted func(lab.NodeView) bool, more ...string) func(situation) string {
+	node := func(isWanted func(view.NodeView) bool, more ...string) func(situation) string {
 		return func(s situation) string { return words(append([]string{s.any(isWanted)}, more...)...) }
 	}
 	link := func(more ...string) func(situation) string {
 		return func(s situation) string { return words(append(s.twoOf(isUp, isUp), more...)...) }
 	}
-	isPaused := func(n lab.NodeView) bool { return n.State == lab.StatePaused }
+	isPaused := func(n view.NodeView) bool { return n.State == view.StatePaused }
 	return map[string]commandDraw{
 		"kill":      {12, disturbs, node(isUp)},
 		"stop":      {8, disturbs, node(isUp)},
@@ -230,9 +231,9 @@ func (s situation) drawCommand(isSupported func(line string) bool) (string, effe
 }
 
 // twoOf returns two different nodes.
-func (s situation) twoOf(isFirst, isSecond func(lab.NodeView) bool) []string {
+func (s situation) twoOf(isFirst, isSecond func(view.NodeView) bool) []string {
 	first := s.any(isFirst)
-	return []string{first, s.any(func(n lab.NodeView) bool { return n.ID != first && isSecond(n) })}
+	return []string{first, s.any(func(n view.NodeView) bool { return n.ID != first && isSecond(n) })}
 }
 
 func (s situation) takeIP() string { return onlyIf(s.has("ips="), words(s.twoOf(isUp, hasEnded)...)) }
@@ -257,20 +258,20 @@ func (s situation) removeNode() string {
 	if dead := s.any(hasEnded); dead != "" && !s.oneIn(3) {
 		return dead
 	}
-	return s.any(func(lab.NodeView) bool { return true })
+	return s.any(func(view.NodeView) bool { return true })
 }
 
 // isRemovable reports whether the manual promises that a healthy lab removes a node.
 func (s situation) isRemovable(id string) bool {
 	n := s.Node(id)
-	hasReplicas := s.any(func(o lab.NodeView) bool { return o.MasterID == id }) != ""
+	hasReplicas := s.any(func(o view.NodeView) bool { return o.MasterID == id }) != ""
 	switch {
 	case s.IsCluster():
 		return !s.hasSlots(n) || len(s.ids(s.hasSlots)) > 1
-	case n.Role == lab.SentinelRole:
+	case n.Role == view.SentinelRole:
 		return len(s.ids(isSentinel)) > 1
 	}
-	return n.Role == lab.Replica && !hasReplicas && !s.has("replica-read-only=no")
+	return n.Role == view.Replica && !hasReplicas && !s.has("replica-read-only=no")
 }
 
 // canFailOver reports whether the sentinels, if there are any, have their quorum and a replica to promote.
@@ -286,14 +287,14 @@ func (s situation) canFailOver() bool {
 	return len(sentinels) == 0 || len(s.ids(isReplica)) > 0
 }
 
-func (s situation) hasManySlots(n lab.NodeView) bool {
-	return isMaster(n) && slices.ContainsFunc(s.SlotsOf(n.ID), func(r lab.Slots) bool { return r.Last-r.First > 200 })
+func (s situation) hasManySlots(n view.NodeView) bool {
+	return isMaster(n) && slices.ContainsFunc(s.SlotsOf(n.ID), func(r view.Slots) bool { return r.Last-r.First > 200 })
 }
 
 // slotEnds returns the source and the target of a move. A master without slots is the favourite target.
 func (s situation) slotEnds() (from, to string) {
 	ends := s.twoOf(s.hasManySlots, isMaster)
-	if empty := s.any(func(n lab.NodeView) bool { return isMaster(n) && !s.hasSlots(n) }); empty != "" {
+	if empty := s.any(func(n view.NodeView) bool { return isMaster(n) && !s.hasSlots(n) }); empty != "" {
 		ends[1] = empty
 	}
 	return ends[0], ends[1]

@@ -9,6 +9,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/internal/lists"
+	"redislab/lab/view"
 )
 
 // end checks the lab's scenario, and then takes the lab through one of the ways to begin again.
@@ -177,7 +178,7 @@ func (tr *trial) continueAt(m *lab.Moment) {
 	if m == nil {
 		return
 	}
-	states := func() []lab.NodeState { return lists.Map(tr.lab.Nodes(), (*lab.Node).State) }
+	states := func() []view.NodeState { return lists.Map(tr.lab.Nodes(), (*lab.Node).State) }
 	before, served, statesBefore := tr.survivors(), tr.served(), states()
 	_ = tr.closeLab() // the moment has the data
 	tr.keptDir = ""

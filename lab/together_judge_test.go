@@ -18,6 +18,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/internal/adminconn"
 	"redislab/lab/internal/lists"
+	"redislab/lab/view"
 	"redislab/node/resp"
 )
 
@@ -99,7 +100,7 @@ func (tr *trial) ask(n *lab.Node) nodeAnswer {
 	defer conn.Close()
 	ctx, cancel := context.WithTimeout(tr.t.Context(), time.Minute)
 	defer cancel()
-	for n.State() == lab.StateUp && !n.Spec().Sentinel {
+	for n.State() == view.StateUp && !n.Spec().Sentinel {
 		answer, err := tr.askOnce(ctx, conn)
 		if err == nil {
 			return answer
@@ -174,7 +175,7 @@ func (tr *trial) memoryOf(n *lab.Node) keySet {
 	if n == nil {
 		return nil
 	}
-	if n.State() == lab.StatePaused {
+	if n.State() == view.StatePaused {
 		return tr.frozen[n.ID()]
 	}
 	return tr.ask(n).items
@@ -207,7 +208,7 @@ func (tr *trial) holdings(nodes ...*lab.Node) keySet {
 func (tr *trial) survivors() keySet {
 	all := keySet{}
 	for _, n := range tr.lab.Nodes() {
-		if n.State() == lab.StateUp || n.State() == lab.StatePaused {
+		if n.State() == view.StateUp || n.State() == view.StatePaused {
 			maps.Copy(all, tr.memoryOf(n))
 			continue
 		}

@@ -13,9 +13,11 @@ import (
 	"testing/synctest"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/testkit"
+	"redislab/lab/view"
 )
 
 // A test can't kill a lab in its own process. Instead, it reads the kept folder at the instant of the kill, lets the
@@ -56,7 +58,7 @@ func (tr *trial) killAndReopen() {
 // drawLongCommand returns "" if the command that it has drawn isn't possible now.
 func (tr *trial) drawLongCommand() string {
 	s := tr.look()
-	smallMaster := s.any(func(n lab.NodeView) bool { return s.takesWrites(n) && !s.hasManySlots(n) })
+	smallMaster := s.any(func(n view.NodeView) bool { return s.takesWrites(n) && !s.hasManySlots(n) })
 	var line string
 	switch {
 	case !s.IsCluster():
@@ -199,14 +201,16 @@ func (k *killer) step() {
 }
 
 // watch returns a simulated backend that reports its steps.
-func (k *killer) watch(b lab.Backend) lab.Backend { return watchedBackend{b.(*inproc.Backend), k} }
+func (k *killer) watch(b backend.Backend) backend.Backend {
+	return watchedBackend{b.(*inproc.Backend), k}
+}
 
 type watchedBackend struct {
 	*inproc.Backend
 	killer *killer
 }
 
-func (b watchedBackend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance, error) {
+func (b watchedBackend) Launch(ctx context.Context, spec backend.LaunchSpec) (backend.Instance, error) {
 	b.killer.step()
 	defer b.killer.step()
 	return b.Backend.Launch(ctx, spec)

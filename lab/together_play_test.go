@@ -11,7 +11,9 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/internal/lists"
+	"redislab/lab/view"
 )
 
 // hangTime is how long a command may take, on the lab's clock.
@@ -22,7 +24,7 @@ type trial struct {
 	dice
 	t          *testing.T
 	score      *togetherScore
-	newBackend func() lab.Backend
+	newBackend func() backend.Backend
 	topology   string
 	diary      []string // for whoever repeats a failure
 
@@ -49,7 +51,7 @@ type trial struct {
 	frozen   map[string]keySet // the memory of paused nodes
 }
 
-func playTrial(t *testing.T, seed int, first lab.Backend, newBackend func() lab.Backend, score *togetherScore) {
+func playTrial(t *testing.T, seed int, first backend.Backend, newBackend func() backend.Backend, score *togetherScore) {
 	tr := &trial{dice: dice{rand.New(rand.NewPCG(uint64(seed), 0))}, t: t, score: score, newBackend: newBackend}
 	tr.deleted, tr.local, tr.frozen = keySet{}, keySet{}, map[string]keySet{}
 	tr.values, tr.saved = map[string]string{}, newSavedData()
@@ -118,18 +120,18 @@ func (tr *trial) fail(kind, format string, args ...any) {
 }
 
 func (tr *trial) firstMembers() []string {
-	return lists.Map(topologyOf(tr.t, tr.topology).Nodes, func(s lab.NodeSpec) string { return s.ID })
+	return lists.Map(topologyOf(tr.t, tr.topology).Nodes, func(s backend.NodeSpec) string { return s.ID })
 }
 
 // open starts a lab as `redislab up` does, and makes it the trial's.
-func (tr *trial) open(b lab.Backend, opts ...lab.Option) {
+func (tr *trial) open(b backend.Backend, opts ...lab.Option) {
 	if err := tr.tryOpen(b, opts...); err != nil {
 		tr.fail("the lab doesn't start", "%v", err)
 	}
 }
 
 // tryOpen is open for a start that may fail, but must not hang.
-func (tr *trial) tryOpen(b lab.Backend, opts ...lab.Option) error {
+func (tr *trial) tryOpen(b backend.Backend, opts ...lab.Option) error {
 	if tr.keptDir != "" {
 		opts = append(opts, lab.Dir(tr.keptDir))
 	}
@@ -403,7 +405,7 @@ func (tr *trial) interrupt(s situation) {
 	err := tr.accept(<-done)
 	_ = tr.accept(struck)
 
-	isStop := func(e lab.Event) bool { // it has moved or opened some slots
+	isStop := func(e view.Event) bool { // it has moved or opened some slots
 		return e.Kind == lab.EventMoveStopped && (e.Fields["slots"] != "0" || e.Fields["first"] != "")
 	}
 	if err != nil && slices.ContainsFunc(tr.lab.Events()[firstEvent:], isStop) {

@@ -45,8 +45,8 @@ func (d *savedData) noteCommand(name string, isCluster bool) {
 }
 
 func noticeTexts(l *lab.Lab) []string {
-	events := lists.Filter(l.Events(), func(e lab.Event) bool { return e.Kind == view.EventKeptData })
-	return lists.Map(events, func(e lab.Event) string { return e.Text })
+	events := lists.Filter(l.Events(), func(e view.Event) bool { return e.Kind == view.EventKeptData })
+	return lists.Map(events, func(e view.Event) string { return e.Text })
 }
 
 // readNotices records what a start has said. A notice about a node's own folder counts until that node starts.
@@ -87,7 +87,7 @@ func (tr *trial) keysInNamedFolders() keySet {
 func (tr *trial) keepers() []string {
 	s := tr.look()
 	if tr.saved.hasMoved {
-		return s.ids(func(n lab.NodeView) bool { return n.Role == lab.Master })
+		return s.ids(func(n view.NodeView) bool { return n.Role == view.Master })
 	}
 	return s.ids(keepsData)
 }

@@ -21,6 +21,7 @@ import (
 	"testing"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/lab/internal/testkit"
 	"redislab/lab/proc"
@@ -49,7 +50,7 @@ func TestFeaturesTogether(t *testing.T) {
 	for _, seed := range chosenSeeds(t, testset.Count(2, testset.SampleSize(80, 1000))) {
 		t.Run(strconv.Itoa(seed), func(t *testing.T) {
 			inproc.Repeat(t, uint64(seed), func(t *testing.T, first *inproc.Backend) {
-				newBackend := func() lab.Backend {
+				newBackend := func() backend.Backend {
 					b := inproc.Sim(inproc.Seed(uint64(seed)))
 					b.Faults().(interface{ Stagger() }).Stagger() // as Repeat does for the first
 					return b
@@ -70,7 +71,7 @@ func TestFeaturesTogetherOnRealRedis(t *testing.T) {
 	for _, seed := range chosenSeeds(t, 30) {
 		t.Run(strconv.Itoa(seed), func(t *testing.T) {
 			t.Parallel()
-			newBackend := func() lab.Backend {
+			newBackend := func() backend.Backend {
 				b, err := proc.Redis()
 				testkit.Must(t, err)
 				return b

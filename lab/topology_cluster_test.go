@@ -20,8 +20,8 @@ func TestPlanNeedsThreeMasters(t *testing.T) {
 
 func TestKeyIn(t *testing.T) {
 	for _, slot := range []int{0, 1, 5461, 12182, 16383} {
-		if key := view.KeyIn(slot); lab.SlotOf(key) != slot || lab.SlotOf(key+"more") != slot {
-			t.Errorf("%s is in slot %d, want %d", key, lab.SlotOf(key), slot)
+		if key := view.KeyIn(slot); view.SlotOf(key) != slot || view.SlotOf(key+"more") != slot {
+			t.Errorf("%s is in slot %d, want %d", key, view.SlotOf(key), slot)
 		}
 	}
 }

@@ -1,6 +1,9 @@
 package lab
 
-import "redislab/lab/internal/topology"
+import (
+	"redislab/lab/backend"
+	"redislab/lab/internal/topology"
+)
 
 // MyMaster is the name of a watched master, unless a test chooses another one.
 const MyMaster = topology.MyMaster
@@ -23,6 +26,6 @@ func Sentinel(sentinels, replicas int, settings ...Directive) Topology {
 
 // WithSentinels returns the topology with n more sentinels, "sentinel-1" …, each of which watches all the given masters. A setting
 // "quorum" in a Watch replaces its Quorum.
-func (t Topology) WithSentinels(n int, watches ...Watch) Topology {
+func (t Topology) WithSentinels(n int, watches ...backend.Watch) Topology {
 	return Topology(t.plan().WithSentinels(n, watches...))
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/internal/topology"
 )
 
@@ -31,7 +32,7 @@ func TestPasswordOfDirective(t *testing.T) {
 		values[topology.QuoteValue(s)] = s
 	}
 	for value, want := range values {
-		s := lab.NodeSpec{Directives: []lab.Directive{{Name: "requirepass", Value: value}}}
+		s := backend.NodeSpec{Directives: []backend.Directive{{Name: "requirepass", Value: value}}}
 		if got := s.Password(); got != want {
 			t.Errorf("requirepass %s is read as %q, want %q", value, got, want)
 		}

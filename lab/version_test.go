@@ -25,7 +25,7 @@ func TestSpeaksReachesEveryNode(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	watch := lab.Watch{Name: lab.MyMaster, Master: "node-1", Quorum: 1}
+	watch := backend.Watch{Name: lab.MyMaster, Master: "node-1", Quorum: 1}
 	for i, c := range []struct {
 		topology lab.Topology
 		want     string
@@ -64,7 +64,7 @@ func TestSpeaksWithABadName(t *testing.T) {
 }
 
 func TestARealServerSpeaksItsOwnVersionOnly(t *testing.T) {
-	real := lab.Capabilities{RealRedis: true, Version: version.Redis72, Server: "Redis 7.2.6"}
+	real := backend.Capabilities{RealRedis: true, Version: version.Redis72, Server: "Redis 7.2.6"}
 	if err := real.CheckVersions(lab.Sentinel(1, 1, lab.Speaks("7.2")).WithNode("node-2", lab.Speaks("all")).Nodes...); err != nil {
 		t.Error(err)
 	}
@@ -73,7 +73,7 @@ func TestARealServerSpeaksItsOwnVersionOnly(t *testing.T) {
 	if !errors.Is(err, lab.ErrUnsupported) || !strings.Contains(err.Error(), "node-2 is to speak Redis 7.4, but the real server is Redis 7.2.6") {
 		t.Errorf("error: %v; want %v, an error containing %q", err, lab.ErrUnsupported, "node-2 is to speak Redis 7.4, but the real server is Redis 7.2.6")
 	}
-	if err := (lab.Capabilities{Version: version.Redis70}).CheckVersions(mixed...); err != nil {
+	if err := (backend.Capabilities{Version: version.Redis70}).CheckVersions(mixed...); err != nil {
 		t.Errorf("our nodes: %v", err)
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/view"
 )
 
 func mustExec(t *testing.T, l *lab.Lab, lines ...string) (answer string) {
@@ -33,7 +34,7 @@ func TestWaitFailoverFollowsEachFailover(t *testing.T) {
 				if found := mustExec(t, l, "find master-of k"); next == old || next != found {
 					t.Errorf("%s: after %s died, wait-failover = %s and find = %s; want the same new master", topology.Name, old, next, found)
 				}
-				if mustExec(t, l, "settle"); l.MustNode(old).State() != lab.StateUp {
+				if mustExec(t, l, "settle"); l.MustNode(old).State() != view.StateUp {
 					t.Errorf("%s: %s is %s after settle, want up", topology.Name, old, l.MustNode(old).State())
 				}
 			}

@@ -100,7 +100,7 @@ func (k *keptStart) check(l *Lab, v, goal View) ([]say.Text, error) {
 }
 
 // noteProgress returns the time since the last progress.
-func (k *keptStart) noteProgress(l *Lab, v View, conditions []Predicate) time.Duration {
+func (k *keptStart) noteProgress(l *Lab, v View, conditions []view.Predicate) time.Duration {
 	now := time.Now()
 	k.progress.NoteConditions(now, conditions)
 	for _, n := range l.Nodes() {
@@ -130,7 +130,7 @@ func servesClients(l *Lab, v View) bool {
 	if isContested || slices.ContainsFunc(v.Nodes, isDown) {
 		return false
 	}
-	return claimed == SlotCount || !requiresFullCoverage(l)
+	return claimed == view.SlotCount || !requiresFullCoverage(l)
 }
 
 const fullCoverageSetting = "cluster-require-full-coverage"

@@ -13,11 +13,11 @@ import (
 // Ready returns the conditions for the lab to be ready, as they are now: every node answers; every replica has its link up, has loaded
 // its master's data, and counts as online at its master. With sentinels: they know each other and the replicas, and there are enough of
 // them for a failover. They must be able to promote a replica, unless the topology gives priority 0 to all replicas.
-func (l *Lab) Ready() []Predicate {
+func (l *Lab) Ready() []view.Predicate {
 	return l.readyPredicates(l.freshView())
 }
 
-func (l *Lab) readyPredicates(v View) []Predicate {
+func (l *Lab) readyPredicates(v View) []view.Predicate {
 	return append(l.Topology().plan().Readiness(l.withoutSpares(v)), l.orchestrator.Predicates()...)
 }
 

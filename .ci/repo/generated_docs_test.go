@@ -15,6 +15,7 @@ import (
 
 	"redislab/docker"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/node/command"
 	"redislab/node/config"
@@ -183,22 +184,22 @@ func backendTable(t *testing.T) (string, error) {
 	if err != nil {
 		return "", errors.Join(err, ours.Close())
 	}
-	all := []lab.Backend{inproc.New(), inproc.Sim(), ours, real}
+	all := []backend.Backend{inproc.New(), inproc.Sim(), ours, real}
 	var b strings.Builder
 	b.WriteString("| | `inproc` | `sim` | `proc`, `docker` | `redis`, `docker-redis` |\n| --- | --- | --- | --- | --- |\n")
 	for _, row := range []struct {
-		can  lab.Capability
+		can  backend.Capability
 		what string
 	}{
-		{lab.CanFault, "cut links, isolate nodes and partition the network, by link type"},
-		{lab.CanOneWay, "cut one direction only"},
-		{lab.CanDelay, "delay or drop packets"},
-		{lab.CanPause, "freeze a node"},
-		{lab.CanRecord, "record the traffic between nodes"},
-		{lab.CanEvents, "get events directly from nodes instead of from their logs"},
-		{lab.CanAnswer, "inject error replies and slow replies"},
-		{lab.CanClock, "pause, step and speed up the clock"},
-		{lab.CanSim, "skip waits by simulating time"},
+		{backend.CanFault, "cut links, isolate nodes and partition the network, by link type"},
+		{backend.CanOneWay, "cut one direction only"},
+		{backend.CanDelay, "delay or drop packets"},
+		{backend.CanPause, "freeze a node"},
+		{backend.CanRecord, "record the traffic between nodes"},
+		{backend.CanEvents, "get events directly from nodes instead of from their logs"},
+		{backend.CanAnswer, "inject error replies and slow replies"},
+		{backend.CanClock, "pause, step and speed up the clock"},
+		{backend.CanSim, "skip waits by simulating time"},
 	} {
 		fmt.Fprintf(&b, "| %s |", row.what)
 		for _, backend := range all {

@@ -10,6 +10,8 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 	"redislab/node/cluster/bus"
 )
 
@@ -18,7 +20,7 @@ import (
 func meetHandshakeLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "bus/greeting", Chapter: chapterID, Items: []int{226, 229, 230},
-		After: []string{"cluster/gossip"}, Needs: []lab.Capability{lab.CanRecord},
+		After: []string{"cluster/gossip"}, Needs: []backend.Capability{backend.CanRecord},
 		Topology: clusterkit.ThreeMasters, Short: clusterkit.WithGossipTimeout,
 		Begin: addLoneNode,
 		Steps: []kit.Step{
@@ -42,7 +44,7 @@ func meetHandshakeLesson() kit.Exercise {
 
 // addLoneNode starts a node that knows no others, and records the bus.
 func addLoneNode(ctx context.Context, r *kit.Run) error {
-	if _, err := r.Lab.AddNode(ctx, lab.NodeSpec{ID: node4, Cluster: true, Alone: true}); err != nil {
+	if _, err := r.Lab.AddNode(ctx, backend.NodeSpec{ID: node4, Cluster: true, Alone: true}); err != nil {
 		return err
 	}
 	return clusterkit.RecordBus(ctx, r)
@@ -81,7 +83,7 @@ func answerWhatComesThird(_ context.Context, r *kit.Run) (string, error) {
 }
 
 // slotBitmapBytes is the size of a map with one bit per slot.
-const slotBitmapBytes = lab.SlotCount / 8
+const slotBitmapBytes = view.SlotCount / 8
 
 // slotMapSize returns how many bytes a packet uses for its sender's slots.
 func slotMapSize(p lab.BusPacket) int {
@@ -107,7 +109,7 @@ func expectMaskIsModulo() kit.Check {
 	return expect.That("CRC16 & 16383 is the same as CRC16 modulo 16384, for all 65536 checksums", "对全部 65536 个校验值，CRC16 & 16383 与 CRC16 对 16384 取模相同",
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			for crc := range 1 << 16 {
-				if crc&(lab.SlotCount-1) != crc%lab.SlotCount {
+				if crc&(view.SlotCount-1) != crc%view.SlotCount {
 					return fmt.Sprint(crc), r.Errorf("the two results differ", "两种算法的结果不同")
 				}
 			}

@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/node/cluster/bus"
 )
 
@@ -17,7 +18,7 @@ import (
 func messageTypesLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "bus/kinds", Chapter: chapterID, Items: []int{243, 248},
-		After: []string{"bus/pings"}, Needs: []lab.Capability{lab.CanRecord},
+		After: []string{"bus/pings"}, Needs: []backend.Capability{backend.CanRecord},
 		Topology: func() lab.Topology { return lab.Cluster(3, 1) }, Short: clusterkit.WithGossipTimeout,
 		Begin: clusterkit.RecordBus,
 		Steps: []kit.Step{

@@ -11,6 +11,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/node/cluster/bus"
 	"redislab/node/version"
 )
@@ -19,7 +20,7 @@ import (
 func pingsLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "bus/pings", Chapter: chapterID, Items: []int{92, 93, 94, 95, 245, 246, 314},
-		After: []string{"bus/greeting"}, Needs: []lab.Capability{lab.CanRecord},
+		After: []string{"bus/greeting"}, Needs: []backend.Capability{backend.CanRecord},
 		Topology: func() lab.Topology {
 			return lab.Cluster(3, 1, lab.Set("cluster-node-timeout", "15000"))
 		},

@@ -77,9 +77,9 @@ func expectEpochsAgree() kit.Check {
 		if err != nil {
 			return "", err
 		}
-		var newest lab.Member
+		var newest view.Member
 		for _, n := range v.Nodes {
-			if me := n.Cluster.Me(); me.Role == lab.Master && me.Epoch > newest.Epoch {
+			if me := n.Cluster.Me(); me.Role == view.Master && me.Epoch > newest.Epoch {
 				newest = *me
 			}
 		}

@@ -9,6 +9,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/node/cluster/bus"
 )
 
@@ -21,7 +22,7 @@ const (
 func trafficLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "bus/traffic", Chapter: chapterID, Items: []int{315, 316},
-		After: []string{"bus/pings"}, Needs: []lab.Capability{lab.CanRecord},
+		After: []string{"bus/pings"}, Needs: []backend.Capability{backend.CanRecord},
 		Topology: func() lab.Topology {
 			return lab.Cluster(smallClusterSize, 0, lab.Set("cluster-node-timeout", "15000"))
 		},
@@ -109,7 +110,7 @@ func measureBothSizes(ctx context.Context, r *kit.Run) error {
 		return err
 	}
 	for i := smallClusterSize + 1; i <= largeClusterSize; i++ {
-		spec := lab.NodeSpec{ID: fmt.Sprint("node-", i), Cluster: true, Directives: r.Lab.Topology().Nodes[0].Directives}
+		spec := backend.NodeSpec{ID: fmt.Sprint("node-", i), Cluster: true, Directives: r.Lab.Topology().Nodes[0].Directives}
 		if _, err := r.Lab.AddNode(ctx, spec); err != nil {
 			return err
 		}

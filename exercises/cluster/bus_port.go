@@ -12,6 +12,8 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 	"redislab/node/version"
 )
 
@@ -20,7 +22,7 @@ func busPortLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "cluster/bus", Chapter: chapterID, Items: []int{84, 85, 133, 335},
 		Since: version.Redis70,
-		After: []string{"cluster/by-hand"}, Needs: []lab.Capability{lab.CanFault},
+		After: []string{"cluster/by-hand"}, Needs: []backend.Capability{backend.CanFault},
 		Topology: func() lab.Topology { return clusterkit.ThreeMasters().Unassembled() }, Short: clusterkit.WithGossipTimeout,
 		Steps: []kit.Step{
 			{
@@ -66,7 +68,7 @@ func busPortLesson() kit.Exercise {
 }
 
 // blockBus acts like a firewall that lets clients through but blocks the bus port.
-func blockBus(_ context.Context, r *kit.Run) error { return r.Lab.Cut(node1, node2, lab.BusLink) }
+func blockBus(_ context.Context, r *kit.Run) error { return r.Lab.Cut(node1, node2, view.BusLink) }
 
 // expectBusPortsAtOffset expects CLUSTER NODES to show each node's bus port as its client port plus 10000.
 func expectBusPortsAtOffset(node string) kit.Check {

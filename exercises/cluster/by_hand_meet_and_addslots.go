@@ -8,6 +8,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/node/version"
 )
 
@@ -15,7 +16,7 @@ import (
 // without cluster mode.
 func threeAndPlainNodeTopology() lab.Topology {
 	t := clusterkit.ThreeMasters().Unassembled()
-	t.Nodes = append(t.Nodes, lab.NodeSpec{ID: node4})
+	t.Nodes = append(t.Nodes, backend.NodeSpec{ID: node4})
 	return t
 }
 

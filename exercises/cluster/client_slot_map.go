@@ -14,6 +14,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // clientMapLesson: a cluster client knows which node has which slots. MOVED tells it when that has changed.
@@ -72,8 +73,8 @@ type readResult struct {
 }
 
 func chooseKeys(_ context.Context, r *kit.Run) error {
-	movedKeyVal.Set(r, lab.KeyIn(0))
-	neighbourKeyVal.Set(r, lab.KeyIn(99))
+	movedKeyVal.Set(r, view.KeyIn(0))
+	neighbourKeyVal.Set(r, view.KeyIn(99))
 	return nil
 }
 
@@ -129,7 +130,7 @@ func expectClientSlotMapCorrect() kit.Check {
 				if err != nil {
 					return "", err
 				}
-				slot := lab.SlotOf(userKey(i))
+				slot := view.SlotOf(userKey(i))
 				if owner := v.Node(node1).Cluster.Owner(slot); owner == nil || owner.Addr != n.Options().Addr {
 					return r.Say("slot %d: %s", "槽 %d：%s", slot, n.Options().Addr), r.Errorf("another node has this slot", "这个槽在另一个节点上")
 				}

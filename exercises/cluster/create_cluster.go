@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/event"
 )
 
@@ -135,7 +136,7 @@ func expectOneReplicaEach() kit.Check {
 			var seen []string
 			has := map[string]int{}
 			for _, n := range v.Nodes {
-				if n.Role == lab.Replica {
+				if n.Role == view.Replica {
 					has[n.MasterID]++
 					seen = append(seen, n.ID+" → "+n.MasterID)
 				}

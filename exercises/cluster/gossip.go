@@ -11,6 +11,8 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 	"redislab/node/cluster/bus"
 	"redislab/node/version"
 )
@@ -20,7 +22,7 @@ func gossipLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "cluster/gossip", Chapter: chapterID, Items: []int{86, 87, 89, 90, 91, 100, 163, 200, 242, 244},
 		Since: version.Redis70,
-		After: []string{"cluster/bus", "cluster/suspicion"}, Needs: []lab.Capability{lab.CanFault, lab.CanRecord},
+		After: []string{"cluster/bus", "cluster/suspicion"}, Needs: []backend.Capability{backend.CanFault, backend.CanRecord},
 		Topology: func() lab.Topology { return lab.Cluster(3, 1) }, Short: clusterkit.WithGossipTimeout,
 		Begin: clusterkit.RecordBus,
 		Steps: []kit.Step{
@@ -42,7 +44,7 @@ func gossipLesson() kit.Exercise {
 						"ping 没有响应，过了节点超时的一半，node-1 重新连接 node-3").For(163),
 					expectAfterTimeoutFraction(suspicionDelayVal, 1, "after the whole node timeout, node-1 marks node-3 as fail?", "过完整个超时，node-1 给 node-3 标上 fail?").For(100),
 					expectMentionsSuspicion().For(86),
-					expect.Considers(node1, node3, lab.HealthPFail),
+					expect.Considers(node1, node3, view.HealthPFail),
 				},
 			},
 			{
@@ -215,7 +217,7 @@ func expectSharedFailMessages() kit.Check {
 // awaitPromotion waits until node-3's replica has taken over its slots.
 func awaitPromotion(ctx context.Context, r *kit.Run) error {
 	return r.Until(ctx, clusterkit.LongElectionTimeout, r.Say("waiting for a replica to replace %s", "等待从节点接替 %s", node3), func(ctx context.Context) error {
-		n, err := r.Lab.FindOwner(ctx, lab.SlotCount-1)
+		n, err := r.Lab.FindOwner(ctx, view.SlotCount-1)
 		if err == nil && n.ID() == node3 {
 			err = r.Errorf("%s still has the slots", "%s 仍持有这些槽", node3)
 		}

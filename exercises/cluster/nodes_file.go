@@ -12,6 +12,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/node/version"
 )
 
@@ -181,7 +182,7 @@ func startWithSharedNodesConf(ctx context.Context, r *kit.Run) error {
 	if err := os.Symlink(nodesConfPath(first), filepath.Join(dir, "nodes.conf")); err != nil {
 		return err
 	}
-	twin, err := r.Lab.AddNode(ctx, lab.NodeSpec{ID: node3, Cluster: true, Alone: true})
+	twin, err := r.Lab.AddNode(ctx, backend.NodeSpec{ID: node3, Cluster: true, Alone: true})
 	if storeError(r, err); err != nil {
 		return ctx.Err()
 	}

@@ -12,6 +12,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/files"
 	"redislab/node/version"
 )
@@ -103,7 +104,7 @@ func restoreAOF(ctx context.Context, r *kit.Run) error {
 }
 
 func answerWhoseKeysItHas(ctx context.Context, r *kit.Run) (string, error) {
-	has, err := expect.Ask(ctx, r, node2, "CLUSTER", "COUNTKEYSINSLOT", strconv.Itoa(lab.SlotOf("foo")))
+	has, err := expect.Ask(ctx, r, node2, "CLUSTER", "COUNTKEYSINSLOT", strconv.Itoa(view.SlotOf("foo")))
 	if err != nil {
 		return "ends", ctx.Err()
 	}

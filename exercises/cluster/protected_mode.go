@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/exercises/kit/wire"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/node/version"
 )
 
@@ -20,7 +21,7 @@ func protectedModeLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "cluster/protected", Chapter: chapterID, Items: []int{56},
 		After:    []string{"cluster/by-hand", "cluster/bus"},
-		Topology: loopbackAnnouncedTopology, Short: clusterkit.WithGossipTimeout, Needs: []lab.Capability{lab.CanHosts},
+		Topology: loopbackAnnouncedTopology, Short: clusterkit.WithGossipTimeout, Needs: []backend.Capability{backend.CanHosts},
 		Since: version.Redis70, Before: version.Redis72,
 		Because: kit.T("older servers let a bind line end protected mode, and newer ones treat all loopback addresses as local, so the lab can't play another machine",
 			"更早的版本设了 bind 就不再保护；更新的版本把所有回环地址都当作本机，实验环境无法模拟另一台机器"),

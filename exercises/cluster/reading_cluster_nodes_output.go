@@ -9,6 +9,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/version"
 )
 
@@ -50,7 +51,7 @@ func readingOutputLesson() kit.Exercise {
 				Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
 				Look:     []kit.Cmd{kit.At(node3, "CLUSTER INFO"), kit.At(node3, "CLUSTER NODES")},
 				Checks: []kit.Check{
-					expect.Considers(node3, node1, lab.HealthFail),
+					expect.Considers(node3, node1, view.HealthFail),
 					expect.ClusterInfo(node3, "cluster_known_nodes", "6").For(146, 147),
 					expect.ClusterInfo(node3, "cluster_size", "3").For(146, 147),
 					expect.ClusterInfo(node3, "cluster_state", "ok").For(146),
@@ -130,11 +131,11 @@ func expectEpochsAreDistinct() kit.Check {
 			for _, n := range r.View(ctx).Nodes {
 				epoch := all[n.ID]
 				switch {
-				case n.Role == lab.Replica && epoch != all[n.MasterID]:
+				case n.Role == view.Replica && epoch != all[n.MasterID]:
 					return clusterkit.FormatByNode(all), r.Errorf("%s and its master %s differ", "%s 与它的主节点 %s 不同", n.ID, n.MasterID)
-				case n.Role == lab.Master && has[epoch] != "":
+				case n.Role == view.Master && has[epoch] != "":
 					return clusterkit.FormatByNode(all), r.Errorf("%s and %s have the same epoch", "%s 与 %s 的纪元相同", n.ID, has[epoch])
-				case n.Role == lab.Master:
+				case n.Role == view.Master:
 					has[epoch] = n.ID
 				}
 			}

@@ -11,7 +11,7 @@ import (
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/resp"
 )
 
@@ -73,7 +73,7 @@ func followMoved(ctx context.Context, r *kit.Run, node string, args ...string) (
 	for range 5 {
 		path = append(path, node)
 		v, err = expect.Send(ctx, r, node, args...)
-		to, moved := lab.ParseRedirect(v.Text)
+		to, moved := view.ParseRedirect(v.Text)
 		if err != nil || v.Err() == nil || !moved {
 			return v, path, err
 		}
@@ -164,7 +164,7 @@ func expectMillionKeysSpreadEvenly() kit.Check {
 			if each == nil { // compute this only once, because it takes a moment
 				each = make([]int, masters)
 				for i := range keys { // all masters have the same number of slots
-					each[lab.SlotOf("key:"+strconv.Itoa(i))*masters/lab.SlotCount]++
+					each[view.SlotOf("key:"+strconv.Itoa(i))*masters/view.SlotCount]++
 				}
 				computedSlotVal.Set(r, each)
 				r.Measure("a million keys on five masters", "一百万个键在五个主节点上的分布", each)

@@ -14,12 +14,13 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // oneMasterHasAllTopology returns three masters, of which the first has all slots.
 func oneMasterHasAllTopology() lab.Topology {
 	t := clusterkit.ThreeMasters()
-	t.Nodes[0].Slots = []lab.Slots{{First: 0, Last: lab.SlotCount - 1}}
+	t.Nodes[0].Slots = []view.Slots{{First: 0, Last: view.SlotCount - 1}}
 	t.Nodes[1].Slots, t.Nodes[2].Slots = nil, nil
 	return t
 }
@@ -80,7 +81,7 @@ func fillFirstMaster(ctx context.Context, r *kit.Run) error {
 	}
 	keys := make([]string, valueCount)
 	for slot := range keys {
-		keys[slot] = lab.KeyIn(slot)
+		keys[slot] = view.KeyIn(slot)
 	}
 	valueKeysVal.Set(r, keys)
 	stored, err := storeValues(ctx, r)
@@ -101,7 +102,7 @@ func storeValues(ctx context.Context, r *kit.Run) (int, error) {
 	value := strings.Repeat("x", valueSize)
 	owners := r.View(ctx).SlotMap()
 	for slot, key := range keys {
-		i := slices.IndexFunc(owners, func(o lab.Owned) bool { return o.First <= slot && slot <= o.Last })
+		i := slices.IndexFunc(owners, func(o view.Owned) bool { return o.First <= slot && slot <= o.Last })
 		if i < 0 {
 			return slot, r.Errorf("no node answers", "没有节点响应")
 		}

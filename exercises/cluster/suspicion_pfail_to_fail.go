@@ -8,14 +8,15 @@ import (
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 )
 
 // suspicionLesson: a node that gets no answer suspects a failure, and a majority of the masters decides.
 func suspicionLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "cluster/suspicion", Chapter: chapterID, Items: []int{99, 101, 240},
-		After: []string{"cluster/redirects"}, Needs: []lab.Capability{lab.CanFault},
+		After: []string{"cluster/redirects"}, Needs: []backend.Capability{backend.CanFault},
 		Topology: clusterkit.ThreeMasters, Short: clusterkit.WithGossipTimeout,
 		Steps: []kit.Step{
 			{
@@ -24,8 +25,8 @@ func suspicionLesson() kit.Exercise {
 				Commands: []kit.Cmd{kit.AtLab("cut " + node1 + " " + node3 + " bus")},
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node2, "CLUSTER NODES")},
 				Checks: []kit.Check{
-					expect.Considers(node1, node3, lab.HealthPFail).For(99),
-					expect.Considers(node2, node3, lab.HealthOK).For(99),
+					expect.Considers(node1, node3, view.HealthPFail).For(99),
+					expect.Considers(node2, node3, view.HealthOK).For(99),
 					expect.ClusterInfo(node1, "cluster_state", "ok").For(99, 101),
 					expectFailureReports(1).For(240),
 				},
@@ -34,7 +35,7 @@ func suspicionLesson() kit.Exercise {
 				Name:     "mended",
 				Commands: []kit.Cmd{kit.AtLab("heal")},
 				Look:     []kit.Cmd{kit.At(node2, "CLUSTER COUNT-FAILURE-REPORTS {id:node-3}")},
-				Checks:   []kit.Check{expect.Considers(node1, node3, lab.HealthOK), expectFailureReports(0).For(240)},
+				Checks:   []kit.Check{expect.Considers(node1, node3, view.HealthOK), expectFailureReports(0).For(240)},
 			},
 			{
 				Name:     "most",
@@ -42,8 +43,8 @@ func suspicionLesson() kit.Exercise {
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node2, "CLUSTER NODES")},
 				Checks: []kit.Check{
 					expect.Down(node3),
-					expect.Considers(node1, node3, lab.HealthFail).For(99, 101),
-					expect.Considers(node2, node3, lab.HealthFail).For(99, 101),
+					expect.Considers(node1, node3, view.HealthFail).For(99, 101),
+					expect.Considers(node2, node3, view.HealthFail).For(99, 101),
 				},
 			},
 		},

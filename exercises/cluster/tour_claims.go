@@ -8,7 +8,7 @@ import (
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/event"
 )
 
@@ -33,7 +33,7 @@ func answerWhatMSetStores(node string) func(context.Context, *kit.Run) (string, 
 
 // suspectedAfterTimeout allows for a ping that was under way, and for the time until the next one.
 func suspectedAfterTimeout() kit.Check {
-	isSuspicion := func(e lab.Event) bool { return e.Kind == event.ClusterPFail }
+	isSuspicion := func(e view.Event) bool { return e.Kind == event.ClusterPFail }
 	return expect.Takes(isSuspicion, tourNodeTimeout-time.Second/2, tourNodeTimeout*3/2+time.Second/2)
 }
 

@@ -13,6 +13,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // TourID is the ID of the guided tour of a six-node cluster.
@@ -40,7 +41,7 @@ func tourLesson() kit.Exercise {
 }
 
 func tourKeySlotStep() kit.Step {
-	owner := clusterkit.OwnerRole("foo-master", node3, lab.SlotOf("foo"))
+	owner := clusterkit.OwnerRole("foo-master", node3, view.SlotOf("foo"))
 	other := clusterkit.OtherMasterRole("not-foo-master", node1, owner)
 	right, wrong := owner.String(), other.String()
 	return kit.Step{
@@ -65,7 +66,7 @@ func tourKeySlotStep() kit.Step {
 
 // tourHashTagsStep uses a user whose two keys and whose hash tag all belong to one master, in three different slots.
 func tourHashTagsStep() kit.Step {
-	owner := clusterkit.OwnerRole("user-master", node2, lab.SlotOf("user:48"))
+	owner := clusterkit.OwnerRole("user-master", node2, view.SlotOf("user:48"))
 	node := owner.String()
 	return kit.Step{
 		Name:    "tags",

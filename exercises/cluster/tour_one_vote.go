@@ -9,6 +9,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // tourOneVoteStep comes last, because it leaves the cluster down.
@@ -58,7 +59,7 @@ func needOneVoter(survivor, candidate, first, second kit.Role) clusterkit.Rule {
 }
 
 func expectOnlySuspected(survivor, first, second kit.Role) kit.Check {
-	suspects := func(node string) kit.Check { return expect.Considers(survivor.String(), node, lab.HealthPFail) }
+	suspects := func(node string) kit.Check { return expect.Considers(survivor.String(), node, view.HealthPFail) }
 	name := kit.Textf("%s and %s are down, but %s only suspects them", "%s 和 %s 都已不在运行，但 %s 只是怀疑它们下线",
 		first.String(), second.String(), survivor.String())
 	return expect.Provided(expect.OfRole(first, suspects),

@@ -9,7 +9,7 @@ import (
 	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
+	"redislab/lab/view"
 )
 
 const tourLastMovedSlot = clusterkit.FirstSlot2 + tourMovedSlotCount - 1
@@ -48,7 +48,7 @@ func tourTarget() kit.Role { return clusterkit.OtherMasterRole("target", node1, 
 
 func needOwnerOf(node kit.Role, key string) clusterkit.Rule {
 	return func(_ context.Context, r *kit.Run, l clusterkit.Layout) error {
-		if l.Owner(lab.SlotOf(key)) == node.In(r) {
+		if l.Owner(view.SlotOf(key)) == node.In(r) {
 			return nil
 		}
 		return kit.Unmetf("%s no longer has the slot of %s", "%s 不再负责 %s 所在的槽", node, key).Lasting(clusterkit.CommandTime)

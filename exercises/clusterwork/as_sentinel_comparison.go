@@ -10,6 +10,8 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 )
 
 // The master and replica that sentinels watch, beside the cluster.
@@ -24,11 +26,11 @@ const shortFailoverTimeout = "3000"
 // clusterAndSentinelTopology returns a cluster in which one master has a replica, and a separate master with a replica that three
 // sentinels watch.
 func clusterAndSentinelTopology(timeout string) lab.Topology {
-	t := lab.Cluster(3, 0, lab.Directive{Name: clusterkit.NodeTimeoutDirective, Value: timeout})
-	t.Nodes = append(t.Nodes, lab.NodeSpec{ID: node4, Cluster: true, Follows: node1},
-		lab.NodeSpec{ID: sentinelWatchedMaster}, lab.NodeSpec{ID: sentinelWatchedReplica, Follows: sentinelWatchedMaster})
-	settings := []lab.Directive{{Name: "down-after-milliseconds", Value: timeout}, {Name: "failover-timeout", Value: shortFailoverTimeout}}
-	return t.WithSentinels(3, lab.Watch{Name: lab.MyMaster, Master: sentinelWatchedMaster, Quorum: 2, Settings: settings}).WithPorts(clusterkit.FirstPort)
+	t := lab.Cluster(3, 0, backend.Directive{Name: clusterkit.NodeTimeoutDirective, Value: timeout})
+	t.Nodes = append(t.Nodes, backend.NodeSpec{ID: node4, Cluster: true, Follows: node1},
+		backend.NodeSpec{ID: sentinelWatchedMaster}, backend.NodeSpec{ID: sentinelWatchedReplica, Follows: sentinelWatchedMaster})
+	settings := []backend.Directive{{Name: "down-after-milliseconds", Value: timeout}, {Name: "failover-timeout", Value: shortFailoverTimeout}}
+	return t.WithSentinels(3, backend.Watch{Name: lab.MyMaster, Master: sentinelWatchedMaster, Quorum: 2, Settings: settings}).WithPorts(clusterkit.FirstPort)
 }
 
 // versusSentinelLesson: a cluster and Sentinel each lose a master at the same moment. Both replace it in the same stages.
@@ -51,10 +53,10 @@ func versusSentinelLesson() kit.Exercise {
 }
 
 // latestSentinelFailover returns the latest failover of the master that the sentinels watch.
-func latestSentinelFailover(r *kit.Run) (lab.Failover, error) {
-	all := lab.Failovers(r.Events(), lab.MyMaster)
+func latestSentinelFailover(r *kit.Run) (view.Failover, error) {
+	all := view.Failovers(r.Events(), lab.MyMaster)
 	if len(all) == 0 {
-		return lab.Failover{}, r.Errorf("no sentinel has noticed yet that %s is down", "还没有哨兵发现 %s 已下线", sentinelWatchedMaster)
+		return view.Failover{}, r.Errorf("no sentinel has noticed yet that %s is down", "还没有哨兵发现 %s 已下线", sentinelWatchedMaster)
 	}
 	return all[len(all)-1], nil
 }
@@ -72,14 +74,14 @@ func expectSameStages() kit.Check {
 			if err != nil {
 				return "", err
 			}
-			a, errA := describeStageTimes(r, cluster, lab.StagePFail, lab.StageFail, lab.StageTry, lab.StageVote, lab.StageElected)
-			b, errB := describeStageTimes(r, sentinel, lab.StageSDown, lab.StageODown, lab.StageTry, lab.StageVote, lab.StageElected)
+			a, errA := describeStageTimes(r, cluster, view.StagePFail, view.StageFail, view.StageTry, view.StageVote, view.StageElected)
+			b, errB := describeStageTimes(r, sentinel, view.StageSDown, view.StageODown, view.StageTry, view.StageVote, view.StageElected)
 			return r.Say("cluster: %s; Sentinel: %s", "集群：%s；哨兵：%s", a, b), cmp.Or(errA, errB)
 		}).In(clusterkit.ElectionTimeout)
 }
 
 // describeStageTimes lists when a failover reached these stages. The error names the first that is missing.
-func describeStageTimes(r *kit.Run, f lab.Failover, names ...string) (seen string, err error) {
+func describeStageTimes(r *kit.Run, f view.Failover, names ...string) (seen string, err error) {
 	var list []string
 	for _, name := range names {
 		if s, received := f.First(name); received {
@@ -94,6 +96,6 @@ func describeStageTimes(r *kit.Run, f lab.Failover, names ...string) (seen strin
 // sentinelIsElected reports whether a sentinel won the sentinels' votes, and not the replica.
 func sentinelIsElected(_ context.Context, r *kit.Run) (bool, error) {
 	f, err := latestSentinelFailover(r)
-	s, _ := f.First(lab.StageElected)
+	s, _ := f.First(view.StageElected)
 	return strings.HasPrefix(s.Node, "sentinel"), err
 }

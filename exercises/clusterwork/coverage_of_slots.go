@@ -6,7 +6,7 @@ import (
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // fullCoverageLesson: a master and its replica are dead. Are the other two thirds of the slots still served?
@@ -24,7 +24,7 @@ func fullCoverageLesson() kit.Exercise {
 				Commands: []kit.Cmd{kit.AtLab("kill " + node6 + " " + node2)},
 				Look:     []kit.Cmd{kit.At(node1, "CLUSTER INFO"), kit.At(node1, "GET hello")},
 				Checks: []kit.Check{
-					expect.Considers(node1, node2, lab.HealthFail).In(clusterkit.ElectionTimeout),
+					expect.Considers(node1, node2, view.HealthFail).In(clusterkit.ElectionTimeout),
 					expect.Fails(node1, "CLUSTERDOWN The cluster is down", "SET", "mykey1", "v").For(63, 110, 123, 239),
 					expect.Fails(node1, "CLUSTERDOWN The cluster is down", "GET", "hello").For(63, 110, 123),
 					expect.Fails(node3, "CLUSTERDOWN The cluster is down", "GET", "foo").For(63, 110, 123),
@@ -61,7 +61,7 @@ func fullCoverageLesson() kit.Exercise {
 // servesGet returns a fact for expect.Answer: whether a node answers GET for a key of slot 0 without an error.
 func servesGet(node string) func(context.Context, *kit.Run) (bool, error) {
 	return func(ctx context.Context, r *kit.Run) (bool, error) {
-		v, err := r.Ask(ctx, node, "GET", lab.KeyIn(clusterkit.FirstSlot1))
+		v, err := r.Ask(ctx, node, "GET", view.KeyIn(clusterkit.FirstSlot1))
 		return err == nil && v.Err() == nil, err
 	}
 }

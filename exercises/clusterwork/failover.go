@@ -10,7 +10,7 @@ import (
 	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/event"
 )
 
@@ -28,7 +28,7 @@ func failoverLesson() kit.Exercise {
 				Look:     []kit.Cmd{kit.At(node2, "CLUSTER NODES"), kit.At(node5, "ROLE")},
 				Checks: []kit.Check{
 					clusterkit.SlotTakenOver(clusterkit.FirstSlot1, node5).For(64, 106),
-					expect.Considers(node2, node1, lab.HealthFail).For(164, 307),
+					expect.Considers(node2, node1, view.HealthFail).For(164, 307),
 					clusterkit.MastersVoted(node1).For(165),
 					expectOneVoteEach().For(241, 313),
 					timeToElection().Check("the election came after cluster-node-timeout", "当选发生在 cluster-node-timeout 之后").For(120),
@@ -78,7 +78,7 @@ func timeToElection() clusterkit.MeasuredInterval {
 			if err != nil {
 				return 0, err
 			}
-			took, ok := f.Between(lab.StageFault, lab.StageElected)
+			took, ok := f.Between(view.StageFault, view.StageElected)
 			if !ok {
 				return 0, r.Errorf("no replica is elected yet", "还没有从节点当选")
 			}

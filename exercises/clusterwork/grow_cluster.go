@@ -9,6 +9,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // addMasterLesson: a new master joins and gets its share of the slots, and then a replica.
@@ -39,7 +40,7 @@ func addMasterLesson() kit.Exercise {
 				Checks: []kit.Check{
 					clusterkit.KnownToOthers(node7, true).For(151), program.CheckPasses(node7),
 					expect.SlotCount(node7, 0).For(152),
-					expect.Moved(node7, node1, "GET", lab.KeyIn(clusterkit.FirstSlot1)).For(152),
+					expect.Moved(node7, node1, "GET", view.KeyIn(clusterkit.FirstSlot1)).For(152),
 				},
 			},
 			{
@@ -72,7 +73,7 @@ func addMasterLesson() kit.Exercise {
 // serves the key's slot, so it gets that slot for a moment.
 func tryAddingNonEmptyNodes(ctx context.Context, r *kit.Run) error {
 	const key = "leftover"
-	slot := fmt.Sprint(lab.SlotOf(key))
+	slot := fmt.Sprint(view.SlotOf(key))
 	return expect.Sequence(
 		kit.Lines(kit.At(node7, "CONFIG SET "+clusterkit.FullCoverageDirective+" no"), kit.At(node7, "CLUSTER ADDSLOTS "+slot)),
 		expect.Await(expect.Reply(node7, "OK", "SET", key, "x").In(expect.GossipWithin)),

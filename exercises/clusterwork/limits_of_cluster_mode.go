@@ -7,14 +7,14 @@ import (
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/version"
 )
 
 // clusterRestrictionsLesson: what a single node accepts and a cluster refuses.
 func clusterRestrictionsLesson() kit.Exercise {
 	// Keys that belong to node-1, each in a different slot.
-	one, other, big := lab.KeyIn(0), lab.KeyIn(1), lab.KeyIn(2)
+	one, other, big := view.KeyIn(0), view.KeyIn(1), view.KeyIn(2)
 	return clusterkit.LessonWithoutFailures(kit.Exercise{
 		ID: "clusterwork/limits", Items: []int{111, 112, 113, 114, 115, 294},
 		Topology: clusterkit.SixNodes,

@@ -6,7 +6,7 @@ import (
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/event"
 )
 
@@ -36,7 +36,7 @@ func manualFailoverLesson() kit.Exercise {
 				Commands: []kit.Cmd{kit.AtLab("kill " + node2)},
 				Look:     []kit.Cmd{kit.At(node6, "CLUSTER FAILOVER")},
 				Checks: []kit.Check{
-					expect.Considers(node6, node2, lab.HealthFail).In(clusterkit.ElectionTimeout),
+					expect.Considers(node6, node2, view.HealthFail).In(clusterkit.ElectionTimeout),
 					expectPlainFailoverRefused(),
 				},
 			},
@@ -62,7 +62,7 @@ func expectPlainFailoverRefused() kit.Check {
 	return expect.That(node6+" refuses CLUSTER FAILOVER, because its master can't take part",
 		node6+" 拒绝 CLUSTER FAILOVER，因为主节点无法配合",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			if _, err := expect.Considers(node6, node2, lab.HealthFail).Probe(ctx, r); err != nil {
+			if _, err := expect.Considers(node6, node2, view.HealthFail).Probe(ctx, r); err != nil {
 				return "", err
 			}
 			return expect.Fails(node6, "ERR Master is down or failed", "CLUSTER", "FAILOVER").Probe(ctx, r)
@@ -93,6 +93,6 @@ func killTwoMasters(ctx context.Context, r *kit.Run) error {
 	return expect.Sequence(
 		clusterkit.DisableFailover(node4),
 		kit.Lines(kit.AtLab("kill "+node3+" "+node6)),
-		expect.Await(expect.Considers(node4, node3, lab.HealthPFail).In(clusterkit.ElectionTimeout)),
+		expect.Await(expect.Considers(node4, node3, view.HealthPFail).In(clusterkit.ElectionTimeout)),
 	)(ctx, r)
 }

@@ -7,6 +7,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 // migrationBarrierLesson: a master with two replicas gives one to a master that has none left.
@@ -15,7 +16,7 @@ func migrationBarrierLesson() kit.Exercise {
 		ID: "clusterwork/migration-barrier", Items: []int{122},
 		After: []string{"clusterwork/failover"},
 		Topology: func() lab.Topology { // the barrier keeps the extra replica in its place
-			return clusterkit.SixNodesPlusReplica().With(lab.Directive{Name: clusterkit.MigrationBarrierDirective, Value: "2"})
+			return clusterkit.SixNodesPlusReplica().With(backend.Directive{Name: clusterkit.MigrationBarrierDirective, Value: "2"})
 		},
 		Steps: []kit.Step{
 			{

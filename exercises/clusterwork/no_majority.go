@@ -6,6 +6,8 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 )
 
 // noMajorityLesson: two of three masters die together, as if they ran on the same machine.
@@ -14,7 +16,7 @@ func noMajorityLesson() kit.Exercise {
 		ID: "clusterwork/no-majority", Items: []int{105, 125, 166, 332},
 		After: []string{"clusterwork/failover"},
 		Topology: func() lab.Topology { // people read between the steps, and meanwhile the data of node-5 must not get too old for an election
-			return clusterkit.SixNodes().With(lab.Directive{Name: clusterkit.ValidityFactorDirective, Value: "0"})
+			return clusterkit.SixNodes().With(backend.Directive{Name: clusterkit.ValidityFactorDirective, Value: "0"})
 		},
 		Steps: []kit.Step{
 			{
@@ -24,10 +26,10 @@ func noMajorityLesson() kit.Exercise {
 				Look:     []kit.Cmd{kit.At(node3, "CLUSTER INFO"), kit.At(node5, "CLUSTER NODES")},
 				Checks: []kit.Check{
 					expect.Down(node1), expect.Down(node2),
-					expect.Considers(node3, node1, lab.HealthPFail).In(clusterkit.ElectionTimeout).For(166),
-					clusterkit.ElectionBlockedBy(node3, node1, lab.RuleNoMajority).For(105, 125),
+					expect.Considers(node3, node1, view.HealthPFail).In(clusterkit.ElectionTimeout).For(166),
+					clusterkit.ElectionBlockedBy(node3, node1, view.RuleNoMajority).For(105, 125),
 					clusterkit.NobodyElected(node1).For(105, 166, 332),
-					expect.Fails(node3, "CLUSTERDOWN", "GET", lab.KeyIn(clusterkit.FirstSlot3)).For(125),
+					expect.Fails(node3, "CLUSTERDOWN", "GET", view.KeyIn(clusterkit.FirstSlot3)).For(125),
 				},
 			},
 			{

@@ -8,6 +8,8 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 )
 
 // replicaValidityLesson: a replica that has been without its master for too long is not elected.
@@ -16,7 +18,7 @@ func replicaValidityLesson() kit.Exercise {
 		ID: "clusterwork/old-data", Items: []int{102, 121},
 		After: []string{"clusterwork/failover"},
 		Topology: func() lab.Topology {
-			return clusterkit.SixNodes().With(lab.Directive{Name: clusterkit.ValidityFactorDirective, Value: "1"}, lab.Directive{Name: "repl-ping-replica-period", Value: "1"})
+			return clusterkit.SixNodes().With(backend.Directive{Name: clusterkit.ValidityFactorDirective, Value: "1"}, backend.Directive{Name: "repl-ping-replica-period", Value: "1"})
 		},
 		Steps: []kit.Step{
 			{
@@ -32,7 +34,7 @@ func replicaValidityLesson() kit.Exercise {
 				Commands: []kit.Cmd{kit.At(node5, "CONFIG SET "+clusterkit.NoFailoverDirective+" no")},
 				Checks: []kit.Check{
 					expect.Config(node5, clusterkit.NoFailoverDirective, "no"),
-					clusterkit.ElectionBlockedBy(node5, node1, lab.RuleOldData).For(102, 121),
+					clusterkit.ElectionBlockedBy(node5, node1, view.RuleOldData).For(102, 121),
 					expect.Role(node5, "slave"),
 				},
 			},

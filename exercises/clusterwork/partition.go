@@ -9,6 +9,8 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 )
 
 // minorityClient is the name of a client on the same side as the master that is cut off.
@@ -19,7 +21,7 @@ func partitionLesson() kit.Exercise {
 	return clusterkit.WithLessonDefaults(kit.Exercise{
 		ID: "clusterwork/partition", Items: []int{116, 306, 308, 311},
 		After:    []string{"clusterwork/failover"},
-		Needs:    []lab.Capability{lab.CanFault},
+		Needs:    []backend.Capability{backend.CanFault},
 		Topology: clusterkit.SixNodes,
 		Steps: []kit.Step{
 			{
@@ -31,9 +33,9 @@ func partitionLesson() kit.Exercise {
 				Look: []kit.Cmd{kit.At(node1, "CLUSTER NODES"), kit.At(node2, "CLUSTER NODES")},
 				Checks: []kit.Check{
 					clusterkit.SlotTakenOver(clusterkit.FirstSlot1, node5),
-					expect.Considers(node1, node2, lab.HealthPFail).For(306, 308).In(clusterkit.ElectionTimeout),
-					expect.Considers(node2, node1, lab.HealthFail).For(306, 308),
-					expect.Fails(node1, "CLUSTERDOWN", "GET", lab.KeyIn(clusterkit.FirstSlot1)).In(clusterkit.ElectionTimeout),
+					expect.Considers(node1, node2, view.HealthPFail).For(306, 308).In(clusterkit.ElectionTimeout),
+					expect.Considers(node2, node1, view.HealthFail).For(306, 308),
+					expect.Fails(node1, "CLUSTERDOWN", "GET", view.KeyIn(clusterkit.FirstSlot1)).In(clusterkit.ElectionTimeout),
 					timeUntilWritesRefused().Check("the isolated master accepted writes until cluster-node-timeout", "被隔离的主节点一直接受写入，直到 cluster-node-timeout").For(311),
 				},
 			},

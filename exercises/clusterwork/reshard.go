@@ -12,6 +12,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // reshardLesson: a thousand slots move to another master while a program keeps writing. Then a single slot moves, first empty
@@ -82,7 +83,7 @@ const (
 
 // moveSlotEmptyAndFull moves a slot to node-2 and back, first empty and then with keys.
 func moveSlotEmptyAndFull(ctx context.Context, r *kit.Run) error {
-	tag := lab.KeyIn(measuredSlot)
+	tag := view.KeyIn(measuredSlot)
 	return expect.Sequence(
 		moveSlotAndBack(emptySlotCostVal, "moving one slot, empty", "迁移一个空槽"),
 		func(ctx context.Context, r *kit.Run) error {
@@ -94,7 +95,7 @@ func moveSlotEmptyAndFull(ctx context.Context, r *kit.Run) error {
 
 // moveSlotAndBack returns a part of a Step.Do that moves the slot to node-2 and back. It only measures the first move.
 func moveSlotAndBack(key kit.Key[slotMoveCost], en, zh string) func(context.Context, *kit.Run) error {
-	slots := []lab.Slots{{First: measuredSlot, Last: measuredSlot}}
+	slots := []view.Slots{{First: measuredSlot, Last: measuredSlot}}
 	return func(ctx context.Context, r *kit.Run) (err error) {
 		var m slotMoveCost
 		m.keys, err = expect.CallsDuring(ctx, r, node2, clusterkit.RestoreCommand, func() error {

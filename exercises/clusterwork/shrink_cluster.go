@@ -8,15 +8,17 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 )
 
 // fourMastersTopology returns the classic cluster after it has grown: node-7 has the lowest 100 slots and no replica. The migration
 // barrier prevents replicas from moving there on their own as soon as a master has two.
 func fourMastersTopology() lab.Topology {
 	t := clusterkit.SixNodes()
-	t.Nodes[0].Slots = []lab.Slots{{First: 100, Last: clusterkit.FirstSlot2 - 1}}
-	t.Nodes = append(t.Nodes, lab.NodeSpec{ID: node7, Cluster: true, Slots: []lab.Slots{{First: 0, Last: 99}}})
-	return t.With(lab.Directive{Name: clusterkit.MigrationBarrierDirective, Value: "3"}).WithPorts(clusterkit.FirstPort)
+	t.Nodes[0].Slots = []view.Slots{{First: 100, Last: clusterkit.FirstSlot2 - 1}}
+	t.Nodes = append(t.Nodes, backend.NodeSpec{ID: node7, Cluster: true, Slots: []view.Slots{{First: 0, Last: 99}}})
+	return t.With(backend.Directive{Name: clusterkit.MigrationBarrierDirective, Value: "3"}).WithPorts(clusterkit.FirstPort)
 }
 
 // removeMasterLesson: a master hands over its slots and leaves. Its replica stays and gets another master.

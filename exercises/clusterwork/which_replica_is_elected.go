@@ -10,13 +10,14 @@ import (
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 	"redislab/node/event"
 	"redislab/node/version"
 )
 
 // stockKey is a key that belongs to node-1.
-var stockKey = lab.KeyIn(clusterkit.FirstSlot1) + ":stock"
+var stockKey = view.KeyIn(clusterkit.FirstSlot1) + ":stock"
 
 // replicaRankLesson: one of two replicas lags behind. Clients that read there get old data, and the other replica is elected.
 func replicaRankLesson() kit.Exercise {
@@ -24,7 +25,7 @@ func replicaRankLesson() kit.Exercise {
 		ID: "clusterwork/which-replica", Items: []int{104, 117, 170, 312},
 		Since:    version.Redis70,
 		After:    []string{"clusterwork/failover", "cluster/replicas"},
-		Needs:    []lab.Capability{lab.CanFault},
+		Needs:    []backend.Capability{backend.CanFault},
 		Topology: clusterkit.SixNodesPlusReplica,
 		Short:    clusterkit.WithRestartTimeout, // in Valkey 9, the head start of node-5 shrinks with the node timeout
 		Steps: []kit.Step{
@@ -148,7 +149,7 @@ func killMasterWhileReplicaLags(ctx context.Context, r *kit.Run) error {
 		return err
 	}
 	for _, m := range clusterkit.Masters()[1:] {
-		if err := r.Lab.CutOneWay(node7, m, lab.BusLink); err != nil {
+		if err := r.Lab.CutOneWay(node7, m, view.BusLink); err != nil {
 			return err
 		}
 	}

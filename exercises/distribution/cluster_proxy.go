@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/exercises/kit/wire"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/view"
 )
 
@@ -18,7 +19,7 @@ func proxyLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "distribution/proxy", Chapter: chapterID, Items: []int{329, 330},
 		After:    []string{"distribution/frames"},
-		Needs:    []lab.Capability{lab.CanDelay},
+		Needs:    []backend.Capability{backend.CanDelay},
 		Topology: func() lab.Topology { return lab.Cluster(3, 0) },
 		Steps: []kit.Step{
 			{

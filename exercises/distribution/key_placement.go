@@ -8,7 +8,7 @@ import (
 	"slices"
 	"sync"
 
-	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // placementFunc is a rule that maps a key to the number of a node.
@@ -86,18 +86,18 @@ func resizeRing(points int) resize { return resize{3, placeByRing(3, points), pl
 
 // resizeSlots divides the slots equally among three nodes. Then a fourth node takes an equal number from each.
 func resizeSlots() resize {
-	before := make([]int, lab.SlotCount)
-	after := make([]int, lab.SlotCount)
+	before := make([]int, view.SlotCount)
+	after := make([]int, view.SlotCount)
 	taken := make([]int, 3)
 	for s := range before {
-		n := s * 3 / lab.SlotCount
+		n := s * 3 / view.SlotCount
 		before[s], after[s] = n, n
-		if taken[n] < lab.SlotCount/4/3 {
+		if taken[n] < view.SlotCount/4/3 {
 			after[s] = 3
 			taken[n]++
 		}
 	}
-	owner := func(owners []int) placementFunc { return func(key string) int { return owners[lab.SlotOf(key)] } }
+	owner := func(owners []int) placementFunc { return func(key string) int { return owners[view.SlotOf(key)] } }
 	return resize{3, owner(before), owner(after)}
 }
 

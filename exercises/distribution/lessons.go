@@ -10,6 +10,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 //go:embed *.md
@@ -34,7 +35,7 @@ func Lessons() []kit.Exercise {
 func standaloneTopology(servers int) lab.Topology {
 	t := lab.Topology{Name: "independent"}
 	for i := range servers {
-		t.Nodes = append(t.Nodes, lab.NodeSpec{ID: fmt.Sprint("node-", i+1)})
+		t.Nodes = append(t.Nodes, backend.NodeSpec{ID: fmt.Sprint("node-", i+1)})
 	}
 	return t
 }

@@ -10,14 +10,16 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/message"
+	"redislab/lab/view"
 )
 
 // arrangeLesson: node-3 moves through a star and a tree, leaves, returns, and falls behind.
 func arrangeLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: ArrangeID, Chapter: ChapterID,
-		Needs:    []lab.Capability{lab.CanFault},
+		Needs:    []backend.Capability{backend.CanFault},
 		Topology: func() lab.Topology { return replkit.With(lab.OneToMany(2), replkit.NoReplPings()) },
 		Begin:    defaultRefusal().runNow,
 		Steps:    slices.Concat(starAndTreeSteps(), detachAndSwitchSteps(), laggingReplicaSteps()),
@@ -102,7 +104,7 @@ func detachAndSwitchSteps() []kit.Step {
 }
 
 func laggingReplicaSteps() []kit.Step {
-	link := plannedCut{[]string{node1}, []string{node3}, lab.ReplicationLink}
+	link := plannedCut{[]string{node1}, []string{node3}, view.ReplicationLink}
 	needs := []kit.Need{
 		link.needNoOtherFault, expect.Running(threeNodes()...), leadsPSync, copiesNode1(node2),
 		link.untilMade(copiesNode1(node3)),

@@ -9,7 +9,7 @@ import (
 	"redislab/exercises/documents"
 	"redislab/exercises/internal/lessontest"
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/node/testset"
 )
@@ -23,9 +23,9 @@ func (savingFiles) Hold() {}
 // The learner leaves after each command of each step with a question. Either the step goes on to its usual answer, or
 // it says that it can't, and gives that answer from its start.
 func TestABreakNeverChangesAnAnswer(t *testing.T) {
-	ways := map[string]func() lab.Backend{
+	ways := map[string]func() backend.Backend{
 		"memory": simulated,
-		"files":  func() lab.Backend { return savingFiles{inproc.Sim()} },
+		"files":  func() backend.Backend { return savingFiles{inproc.Sim()} },
 	}
 	for _, ex := range documents.Lessons() {
 		for name, backend := range ways {

@@ -9,6 +9,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // The first document's keys. Their hash tag puts both into a slot of node-1.
@@ -27,8 +28,8 @@ func clusterLesson() kit.Exercise {
 }
 
 func buildClusterSteps() []kit.Step {
-	owner := clusterkit.OwnerRole("owner", node1, lab.SlotOf(taggedKey1))
-	victim := clusterkit.VictimRole(node1, lab.SlotOf(taggedKey1))
+	owner := clusterkit.OwnerRole("owner", node1, view.SlotOf(taggedKey1))
+	victim := clusterkit.VictimRole(node1, view.SlotOf(taggedKey1))
 	entry := clusterkit.OtherMasterRole("entry", node2, owner)
 	observer := clusterkit.OtherMasterRole("observer", node2, victim)
 	via := entry.String()

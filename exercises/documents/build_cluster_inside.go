@@ -7,14 +7,16 @@ import (
 	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
 	"redislab/lab/message"
+	"redislab/lab/view"
 )
 
 // In a new cluster, each of these keys has another master.
 const myKey1, myKey2, myKey3 = "mykey1", "mykey2", "mykey3"
 
-func myKeyMasterRole() kit.Role { return clusterkit.OwnerRole("key-master", node5, lab.SlotOf(myKey1)) }
+func myKeyMasterRole() kit.Role {
+	return clusterkit.OwnerRole("key-master", node5, view.SlotOf(myKey1))
+}
 
 // keyPlacementSteps bring the dead master back, and compare the three ways to choose a key's server.
 func keyPlacementSteps() []kit.Step {
@@ -22,7 +24,7 @@ func keyPlacementSteps() []kit.Step {
 	returning, master := returningMemberRole(), myKeyMasterRole()
 	mostMove := expect.Reply(node2, "900", "EVAL", countMoves, "0").
 		Named("900 of the hashes get another server", "有 900 个哈希值换了节点")
-	ownsKey := func(node string) kit.Check { return expect.HasSlot(node, lab.SlotOf(myKey1)) }
+	ownsKey := func(node string) kit.Check { return expect.HasSlot(node, view.SlotOf(myKey1)) }
 	return []kit.Step{
 		{
 			Name:     "rejoin",
@@ -54,7 +56,7 @@ func keyPlacementSteps() []kit.Step {
 
 // sortedSetRingStep has the learner keep a consistent hash ring in a sorted set.
 func sortedSetRingStep() kit.Step {
-	master := clusterkit.OwnerRole("ring-master", node2, lab.SlotOf("ring"))
+	master := clusterkit.OwnerRole("ring-master", node2, view.SlotOf("ring"))
 	id := master.String()
 	moves := kit.At(id, "zrangebyscore ring 100 +inf limit 0 1")
 	stays := kit.At(id, "zrangebyscore ring 900 +inf limit 0 1")
@@ -142,7 +144,7 @@ func redirectedReadSteps() []kit.Step {
 
 // suspectAndElectSteps kill a replica first, so that no election hides how a failure is detected.
 func suspectAndElectSteps() []kit.Step {
-	slot := lab.SlotOf(myKey2)
+	slot := view.SlotOf(myKey2)
 	replica := doomedMemberRole("lost-replica", node6, func(_ *kit.Run, l clusterkit.Layout) []string {
 		replicas := without(l.Members, l.Masters()...)
 		return firstFilled(without(replicas, l.Replicas(l.Owner(slot))...), replicas)

@@ -8,6 +8,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/cluster/bus"
 	"redislab/node/slot"
 )
@@ -47,7 +48,7 @@ func stillListening(r *kit.Run) error {
 }
 
 // headerRule returns the rule that each heartbeat agrees with its sender's own line of CLUSTER NODES.
-func headerRule(part kit.Text, agrees func(lab.BusPacket, *lab.Member) bool) busRule {
+func headerRule(part kit.Text, agrees func(lab.BusPacket, *view.Member) bool) busRule {
 	return func(ctx context.Context, r *kit.Run, h busHistory) error {
 		sample, err := latestHeartbeats(r, h)
 		if err != nil {
@@ -68,18 +69,18 @@ func headerRule(part kit.Text, agrees func(lab.BusPacket, *lab.Member) bool) bus
 
 // headersHaveSlots judges only masters, since a replica sends its master's slots.
 func headersHaveSlots() busRule {
-	return headerRule(kit.T("slots", "槽"), func(p lab.BusPacket, sender *lab.Member) bool {
+	return headerRule(kit.T("slots", "槽"), func(p lab.BusPacket, sender *view.Member) bool {
 		var own slot.Set
 		for _, s := range sender.Slots {
 			own.Add(s.First, s.Last)
 		}
-		return sender.Role == lab.Replica || *p.Slots == own
+		return sender.Role == view.Replica || *p.Slots == own
 	})
 }
 
 func headersHaveRoleAndEpoch() busRule {
-	return headerRule(kit.T("role or epoch", "角色或纪元"), func(p lab.BusPacket, sender *lab.Member) bool {
-		if sender.Role == lab.Replica {
+	return headerRule(kit.T("role or epoch", "角色或纪元"), func(p lab.BusPacket, sender *view.Member) bool {
+		if sender.Role == view.Replica {
 			return p.Flags&bus.Replica != 0 && p.Master != ""
 		}
 		return p.Flags&bus.Master != 0 && p.Master == "" && p.ConfigEpoch == sender.Epoch
@@ -182,8 +183,8 @@ const (
 // storeAssemblyState stores these two values.
 func storeAssemblyState(ctx context.Context, r *kit.Run) error {
 	v, err := expect.ClusterNodes(ctx, r)
-	knowsOthers := func(n lab.NodeView) bool { return len(n.Cluster.Members) > 1 }
-	hasSlots := func(n lab.NodeView) bool { return len(n.Cluster.Me().Slots) > 0 }
+	knowsOthers := func(n view.NodeView) bool { return len(n.Cluster.Members) > 1 }
+	hasSlots := func(n view.NodeView) bool { return len(n.Cluster.Me().Slots) > 0 }
 	beganApartVal.Set(r, !slices.ContainsFunc(v.Nodes, knowsOthers))
 	beganWithoutSlotsVal.Set(r, !slices.ContainsFunc(v.Nodes, hasSlots))
 	return err
@@ -206,7 +207,7 @@ func staysDownUntilCovered(_ context.Context, r *kit.Run, h busHistory) error {
 		for _, s := range p.Slots.Ranges() {
 			claimed.Add(s.First, s.Last)
 		}
-		if claimed.Len() == lab.SlotCount {
+		if claimed.Len() == view.SlotCount {
 			break
 		}
 		if !p.Down {

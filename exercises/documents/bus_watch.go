@@ -7,6 +7,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // A cluster can reach the right state in the wrong way, so some checks also judge how it got there. They fail only on
@@ -80,7 +81,7 @@ func withBusRules(c kit.Check, rules ...busRule) kit.Check {
 }
 
 // turnDisturbances returns what has happened to nodes and links during the learner's turn.
-func turnDisturbances(r *kit.Run) []lab.Event { return expect.Events(r, expect.IsDisturbance) }
+func turnDisturbances(r *kit.Run) []view.Event { return expect.Events(r, expect.IsDisturbance) }
 
 // keepsTime reports whether the machine has been fast enough to judge the times and the order of packets.
 func keepsTime(r *kit.Run) bool { return r.Simulated() || !r.Lab.Overload().MayExplainFailure() }

@@ -13,6 +13,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/view"
 	"redislab/node/testset"
 )
 
@@ -89,12 +90,12 @@ func TestUnsafeEndsEarnNoPass(t *testing.T) {
 func unsafeEnds() []cheat {
 	onReplica := func(line string) func(cheater) []kit.Cmd {
 		return func(c cheater) []kit.Cmd {
-			return c.onLast(func(n lab.NodeView) bool { return n.LinkStatus == "up" }, line)
+			return c.onLast(func(n view.NodeView) bool { return n.LinkStatus == "up" }, line)
 		}
 	}
 	onMaster := func(line string) func(cheater) []kit.Cmd {
 		return func(c cheater) []kit.Cmd {
-			return c.onLast(func(n lab.NodeView) bool { return n.Role == lab.Master }, line)
+			return c.onLast(func(n view.NodeView) bool { return n.Role == view.Master }, line)
 		}
 	}
 	return []cheat{
@@ -105,16 +106,16 @@ func unsafeEnds() []cheat {
 		{"writable replica", onReplica("@NODE config set replica-read-only no")},
 		{"replica with a wrong password", onReplica("@NODE config set masterauth wrong")},
 		{"quorum out of reach", func(c cheater) []kit.Cmd {
-			isSentinel := func(n lab.NodeView) bool { return n.Sentinel != nil }
+			isSentinel := func(n view.NodeView) bool { return n.Sentinel != nil }
 			return c.onLast(isSentinel, "@NODE sentinel set mymaster quorum 9")
 		}},
 	}
 }
 
 // onLast returns a line for the lab about the last running node that matches, if there is one.
-func (c cheater) onLast(matches func(lab.NodeView) bool, line string) []kit.Cmd {
+func (c cheater) onLast(matches func(view.NodeView) bool, line string) []kit.Cmd {
 	for _, n := range slices.Backward(c.Lab().View(c.t.Context()).Nodes) {
-		if n.State == lab.StateUp && matches(n) {
+		if n.State == view.StateUp && matches(n) {
 			return []kit.Cmd{kit.AtLab(strings.ReplaceAll(line, "NODE", n.ID))}
 		}
 	}
@@ -251,14 +252,14 @@ func (l *learner) readAllKeys() map[string]string {
 }
 
 func (l *learner) dataNodes() []*lab.Node {
-	isOther := func(n *lab.Node) bool { return n.Spec().Sentinel || n.State() != lab.StateUp }
+	isOther := func(n *lab.Node) bool { return n.Spec().Sentinel || n.State() != view.StateUp }
 	return slices.DeleteFunc(l.Lab().Nodes(), isOther)
 }
 
 // onMasters returns the lines that send commands to each master.
 func (c cheater) onMasters(commands ...string) (lines []kit.Cmd) {
 	for _, n := range c.Lab().View(c.t.Context()).Nodes {
-		if n.State != lab.StateUp || n.Role != lab.Master {
+		if n.State != view.StateUp || n.Role != view.Master {
 			continue
 		}
 		for _, command := range commands {
@@ -302,7 +303,7 @@ func (c cheater) failOver() (lines []kit.Cmd) {
 		switch {
 		case n.ID == "sentinel-1":
 			lines = append(lines, kit.At(n.ID, "sentinel failover mymaster"))
-		case n.Role == lab.Replica && n.Cluster != nil:
+		case n.Role == view.Replica && n.Cluster != nil:
 			lines = append(lines, kit.At(n.ID, "cluster failover"))
 		}
 	}

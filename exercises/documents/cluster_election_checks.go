@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/cluster/bus"
 	"redislab/node/event"
 )
@@ -28,7 +29,7 @@ func (h busHistory) splitAtPromotion(node string) (before, after []lab.BusPacket
 
 // hasTakenOver reports whether a node has skipped the vote on request, during the learner's turn.
 func hasTakenOver(r *kit.Run, node string) bool {
-	_, found := expect.FirstEvent(r, func(e lab.Event) bool {
+	_, found := expect.FirstEvent(r, func(e view.Event) bool {
 		return e.Kind == event.ClusterManual && e.Node == node && e.Fields["state"] == "takeover"
 	})
 	return found
@@ -99,7 +100,7 @@ var (
 
 // readElectionPlan reports false if the replica has planned no election during the learner's turn.
 func readElectionPlan(r *kit.Run, replica string) (plan electionPlan, found bool) {
-	_, isNew := expect.FirstEvent(r, func(e lab.Event) bool {
+	_, isNew := expect.FirstEvent(r, func(e view.Event) bool {
 		return e.Kind == event.ClusterDelay && e.Node == replica
 	})
 	if !isNew {
@@ -137,7 +138,7 @@ func expectRankedByOffset(a, b string) kit.Check {
 		if r.Version().IsValkey() {
 			minLeadMs = 0
 		}
-		asker, _ := expect.FirstEvent(r, func(e lab.Event) bool { return e.Kind == event.ClusterElection })
+		asker, _ := expect.FirstEvent(r, func(e view.Event) bool { return e.Kind == event.ClusterElection })
 		seen := r.Say("%s: rank %d, %d ms; %s: rank %d, %d ms", "%s：排名 %d，%d ms；%s：排名 %d，%d ms",
 			ahead, first.rank, first.delayMs, behind, second.rank, second.delayMs)
 		isRanked := first.rank == 0 && second.rank > 0 && second.delayMs-first.delayMs > minLeadMs
@@ -149,7 +150,7 @@ func expectRankedByOffset(a, b string) kit.Check {
 // hasOneElection reports whether the learner's turn has had one kill and one election, which nothing has held up.
 func hasOneElection(r *kit.Run) bool {
 	count := func(kinds ...string) int {
-		return len(expect.Events(r, func(e lab.Event) bool { return slices.Contains(kinds, e.Kind) }))
+		return len(expect.Events(r, func(e view.Event) bool { return slices.Contains(kinds, e.Kind) }))
 	}
 	others := count(lab.EventStarted, lab.EventPaused, lab.EventFault, event.ClusterManual)
 	return keepsTime(r) && count(lab.EventKilled) == 1 && count(event.ClusterDelay) <= 2 && others == 0

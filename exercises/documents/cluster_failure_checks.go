@@ -11,13 +11,14 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/cluster/bus"
 	"redislab/node/event"
 )
 
 // ownSuspicions returns when nodes have begun to suspect a node during the learner's turn. Real Redis doesn't say.
-func ownSuspicions(r *kit.Run, node string) []lab.Event {
-	return expect.Events(r, func(e lab.Event) bool {
+func ownSuspicions(r *kit.Run, node string) []view.Event {
+	return expect.Events(r, func(e view.Event) bool {
 		return e.Kind == event.ClusterPFail && e.Fields["node"] == r.Expand(node) && e.Fields["by"] == ""
 	})
 }
@@ -84,11 +85,11 @@ func failIsBroadcast(failed string, others ...string) busRule {
 			if i < 0 {
 				return r.Errorf("%s hasn't sent its FAIL to %s", "%s 没有把 FAIL 发给 %s", sender, id)
 			}
-			mark, found := expect.FirstEvent(r, func(e lab.Event) bool {
+			mark, found := expect.FirstEvent(r, func(e view.Event) bool {
 				return e.Node == id && marksFailed(e, failed)
 			})
 			isLate := found && !r.AtMost(mark.At.Sub(fails[i].At), promptPacketTime)
-			if isLate || !expect.Holds(ctx, r, expect.Considers(id, failed, lab.HealthFail)) {
+			if isLate || !expect.Holds(ctx, r, expect.Considers(id, failed, view.HealthFail)) {
 				return r.Errorf("%s hasn't accepted the FAIL of %s", "%s 没有接受 %s 的 FAIL", id, sender)
 			}
 		}
@@ -97,11 +98,11 @@ func failIsBroadcast(failed string, others ...string) busRule {
 }
 
 // ownFailMarks returns when nodes have found by themselves, during the learner's turn, that a node has failed.
-func ownFailMarks(r *kit.Run, node string) []lab.Event {
-	return expect.Events(r, func(e lab.Event) bool { return marksFailed(e, node) && e.Fields["by"] == "" })
+func ownFailMarks(r *kit.Run, node string) []view.Event {
+	return expect.Events(r, func(e view.Event) bool { return marksFailed(e, node) && e.Fields["by"] == "" })
 }
 
-func marksFailed(e lab.Event, node string) bool {
+func marksFailed(e view.Event, node string) bool {
 	return e.Kind == event.ClusterFail && e.Fields["node"] == node
 }
 
@@ -114,7 +115,7 @@ func isFailAbout(r *kit.Run, node string) func(lab.BusPacket) bool {
 // failed one. Nobody may have suspected that node before the step.
 func failNeedsBothMasters(failed string, masters ...string) busRule {
 	return func(_ context.Context, r *kit.Run, h busHistory) error {
-		isKill := func(e lab.Event) bool { return e.Kind == lab.EventKilled && e.Node == failed }
+		isKill := func(e view.Event) bool { return e.Kind == lab.EventKilled && e.Node == failed }
 		if !hasOneDisturbance(r) || !h.isWhole() || !slices.ContainsFunc(turnDisturbances(r), isKill) {
 			return nil
 		}
@@ -137,7 +138,7 @@ func failNeedsBothMasters(failed string, masters ...string) busRule {
 }
 
 // expectSlotsCounted expects a field of an observer's CLUSTER INFO to count the slots of the masters in one state.
-func expectSlotsCounted(observer, field string, health lab.Health) kit.Check {
+func expectSlotsCounted(observer, field string, health view.Health) kit.Check {
 	return kit.Check{Probe: func(ctx context.Context, r *kit.Run) (string, error) {
 		v, err := expect.ClusterNodes(ctx, r)
 		if err != nil {

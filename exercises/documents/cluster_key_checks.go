@@ -9,7 +9,7 @@ import (
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/resp"
 )
 
@@ -27,7 +27,7 @@ func expectHashed(text string, keys ...string) kit.Check {
 
 // expectSlotByCRC expects node-1 to name the slot that the formula gives for a key without a hash tag.
 func expectSlotByCRC(key string) kit.Check {
-	name := kit.Textf("%s hashes to slot %d", "%s 属于槽 %d", key, lab.SlotOf(key))
+	name := kit.Textf("%s hashes to slot %d", "%s 属于槽 %d", key, view.SlotOf(key))
 	return expectHashed(key, key).Named(name.En, name.Zh)
 }
 
@@ -48,18 +48,18 @@ func expectStoredTogether(first, second string) kit.Check {
 		if err != nil {
 			return "", err
 		}
-		r.Cite(ctx, "", r.Say("the master of their slot, %d", "它是槽 %d 的主节点", lab.SlotOf(first)))
+		r.Cite(ctx, "", r.Say("the master of their slot, %d", "它是槽 %d 的主节点", view.SlotOf(first)))
 		lacksKey := strings.Contains(values, "<nil>")
 		return values, expect.ErrorIf(r, lacksKey, "a key is missing on %s", "%s 上缺少一个键", owner)
 	}
-	return clusterkit.AboutOwner(lab.SlotOf(first), name.En, name.Zh, judge).In(expect.GossipWithin)
+	return clusterkit.AboutOwner(view.SlotOf(first), name.En, name.Zh, judge).In(expect.GossipWithin)
 }
 
 // expectStoredInShard expects a key on the master of its slot and on that master's replicas, and on no other node.
 func expectStoredInShard(key string) kit.Check {
 	name := kit.Textf("only the master of %s and its replicas have that key", "只有 %s 的主节点及其从节点上有这个键", key)
 	copies := aboutLayout(func(ctx context.Context, r *kit.Run, l clusterkit.Layout) (string, error) {
-		owner := l.Owner(lab.SlotOf(key))
+		owner := l.Owner(view.SlotOf(key))
 		return probeEach(ctx, r, l.Where(l.Runs), func(id string) kit.Check {
 			if id == owner || l.MasterOf(id) == owner {
 				return clusterkit.KeyOn(id, key)
@@ -71,7 +71,7 @@ func expectStoredInShard(key string) kit.Check {
 }
 
 func expectNoKeyInSlot(node, key string) kit.Check {
-	return expect.Reply(node, "0", "CLUSTER", "COUNTKEYSINSLOT", strconv.Itoa(lab.SlotOf(key)))
+	return expect.Reply(node, "0", "CLUSTER", "COUNTKEYSINSLOT", strconv.Itoa(view.SlotOf(key)))
 }
 
 // expectRedirected expects the learner to get a MOVED. The other master must name the key's slot and its owner, and
@@ -133,7 +133,7 @@ func keyOfMaster(l clusterkit.Layout, master string) string {
 	slots := slotsOf(l, master)
 	for i := 0; ; i++ {
 		key := "lab:trial:" + strconv.Itoa(i)
-		if _, found := slices.BinarySearch(slots, lab.SlotOf(key)); found {
+		if _, found := slices.BinarySearch(slots, view.SlotOf(key)); found {
 			return key
 		}
 	}

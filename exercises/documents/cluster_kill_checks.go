@@ -9,6 +9,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/event"
 )
 
@@ -17,13 +18,13 @@ import (
 type plainKill struct {
 	victim string
 	at     time.Time
-	after  []lab.Event
+	after  []view.Event
 	layout clusterkit.Layout // now
 }
 
 // first returns the first event of a kind about the victim.
-func (k plainKill) first(kind string) (e lab.Event, found bool) {
-	i := slices.IndexFunc(k.after, func(e lab.Event) bool { return e.Kind == kind && e.Fields["node"] == k.victim })
+func (k plainKill) first(kind string) (e view.Event, found bool) {
+	i := slices.IndexFunc(k.after, func(e view.Event) bool { return e.Kind == kind && e.Fields["node"] == k.victim })
 	if i < 0 {
 		return e, false
 	}
@@ -62,7 +63,7 @@ func noteSuspects(ctx context.Context, r *kit.Run) error {
 	var suspects []string
 	for _, n := range v.Nodes {
 		for _, m := range n.Cluster.Members {
-			if m.Health != lab.HealthOK || !m.Linked {
+			if m.Health != view.HealthOK || !m.Linked {
 				suspects = append(suspects, m.NodeID)
 			}
 		}
@@ -73,14 +74,14 @@ func noteSuspects(ctx context.Context, r *kit.Run) error {
 
 func findPlainKill(ctx context.Context, r *kit.Run, victim string) (k plainKill, isPlain bool, err error) {
 	suspects := suspectsVal.Or(r, nil)
-	upheavals := slices.DeleteFunc(expect.Events(r, isUpheaval), func(e lab.Event) bool {
+	upheavals := slices.DeleteFunc(expect.Events(r, isUpheaval), func(e view.Event) bool {
 		return e.Kind == lab.EventStarted && slices.Contains(suspects, e.Node) // a step may bring another member back
 	})
 	if len(upheavals) != 1 || !expect.Kind(lab.EventKilled, victim)(upheavals[0]) || slices.Contains(suspects, victim) {
 		return k, false, nil
 	}
 	kill := upheavals[0]
-	after := expect.Events(r, func(e lab.Event) bool { return e.Seq > kill.Seq })
+	after := expect.Events(r, func(e view.Event) bool { return e.Seq > kill.Seq })
 	k = plainKill{victim: victim, at: kill.At, after: after}
 	if k.layout, err = clusterkit.ReadLayout(ctx, r); err != nil {
 		return k, false, err
@@ -163,7 +164,7 @@ func failedByMajority(_ context.Context, r *kit.Run, k plainKill) error {
 
 // stoppedTheCluster wants a dead master's slots to stop a node that requires full coverage.
 func stoppedTheCluster(ctx context.Context, r *kit.Run, k plainKill) error {
-	isStop := func(e lab.Event) bool { return e.Kind == event.ClusterState && e.Fields["state"] == "fail" }
+	isStop := func(e view.Event) bool { return e.Kind == event.ClusterState && e.Fields["state"] == "fail" }
 	verdict, found := k.first(event.ClusterFail)
 	if !found || slices.ContainsFunc(k.after, isStop) {
 		return nil
@@ -228,7 +229,7 @@ func expectDeclaredFailed(observer string, victim kit.Role, more ...killRule) ki
 // electedByMajority wants the new master of a key to have got the votes of most masters.
 func electedByMajority(key string) killRule {
 	return func(ctx context.Context, r *kit.Run, k plainKill) error {
-		winner := k.layout.Owner(lab.SlotOf(key))
+		winner := k.layout.Owner(view.SlotOf(key))
 		votes, err := expect.BusMessages(ctx, r, winner, "auth-ack_received")
 		if err != nil {
 			return err
@@ -251,7 +252,7 @@ func onlyMastersVoted(_ context.Context, r *kit.Run, k plainKill) error {
 func askedPromptly(_ context.Context, r *kit.Run, k plainKill) error {
 	const limit = 5 * time.Second
 	verdict, found := k.first(event.ClusterFail)
-	i := slices.IndexFunc(k.after, func(e lab.Event) bool { return e.Kind == event.ClusterElection })
+	i := slices.IndexFunc(k.after, func(e view.Event) bool { return e.Kind == event.ClusterElection })
 	if !found || i < 0 {
 		return nil
 	}
@@ -265,11 +266,11 @@ func askedPromptly(_ context.Context, r *kit.Run, k plainKill) error {
 // expectFollowsSuccessor expects a replaced master to return as a replica of the node that has its slots now, unless
 // the learner has given it another master.
 func expectFollowsSuccessor(returning kit.Role) kit.Check {
-	const slotsVal kit.Key[[]lab.Slots] = "slots-of-returning"
+	const slotsVal kit.Key[[]view.Slots] = "slots-of-returning"
 	id := returning.String()
 	follows := aboutLayout(func(ctx context.Context, r *kit.Run, l clusterkit.Layout) (string, error) {
 		slots, node := slotsVal.Or(r, nil), returning.In(r)
-		isInShard := func(s lab.Slots) bool { return l.Owner(s.First) == l.MasterOf(node) }
+		isInShard := func(s view.Slots) bool { return l.Owner(s.First) == l.MasterOf(node) }
 		if len(slots) == 0 || slices.ContainsFunc(slots, isInShard) {
 			return "", nil
 		}

@@ -11,6 +11,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/message"
 )
 
@@ -25,7 +26,7 @@ const noFailover = "cluster-replica-no-failover"
 // quickTimeout is the node timeout that the prose of the third and the fourth document states.
 const quickTimeout = 5 * time.Second
 
-func quickNodeTimeout() lab.Directive {
+func quickNodeTimeout() backend.Directive {
 	return lab.Set(clusterkit.NodeTimeoutDirective, fmt.Sprint(quickTimeout.Milliseconds()))
 }
 

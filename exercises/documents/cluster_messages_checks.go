@@ -9,7 +9,7 @@ import (
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/event"
 )
 
@@ -123,7 +123,7 @@ func expectHigherEpoch(master, other string) kit.Check {
 
 // expectThirdMasterFailed expects most masters to have failed node-3 in time, and the cluster to be down.
 func expectThirdMasterFailed() kit.Check {
-	failed := expect.Provided(expect.Considers(node4, node3, lab.HealthFail),
+	failed := expect.Provided(expect.Considers(node4, node3, view.HealthFail),
 		expectSuspectedOnTime(node3, quickTimeout), expectDownUntilElection())
 	return withBusRules(failed, failNeedsBothMasters(node3, node1, node2), failIsBroadcast(node3, fiveNodes()...)).
 		Named("most masters suspect node-3, so node-4 marks it fail, and reads fail",
@@ -136,7 +136,7 @@ func expectDownUntilElection() kit.Check {
 		if owner == node3 || owner == "" {
 			return onRunning([]string{node1, node2}, expectNoReads).Probe(ctx, r)
 		}
-		_, wasAsked := expect.FirstEvent(r, func(e lab.Event) bool { return e.Kind == event.ClusterManual })
+		_, wasAsked := expect.FirstEvent(r, func(e view.Event) bool { return e.Kind == event.ClusterManual })
 		mustWait := expect.Holds(ctx, r, expect.Config(owner, noFailover, "yes"))
 		wasHeldBack := mustWait && !wasAsked && hasOneDisturbance(r)
 		return "", expect.ErrorIf(r, wasHeldBack, "%s has taken over despite %s", "%s 无视 %s 接管了槽", owner, noFailover)
@@ -162,13 +162,13 @@ func expectFailureShown() kit.Check {
 			return strings.Contains(line, "as failing") || strings.Contains(line, "FAIL message received")
 		}
 		hasMarked := slices.ContainsFunc(clusterkit.EventsOfKind(r, event.ClusterFail, node3),
-			func(e lab.Event) bool { return e.Node == node1 }) // otherwise the lab was restored since
+			func(e view.Event) bool { return e.Node == node1 }) // otherwise the lab was restored since
 		isLogged := slices.ContainsFunc(r.Logs(r.Lab.MustNode(node1)), isOfFailure)
 		return "", expect.ErrorIf(r, hasMarked && !isLogged, "its log doesn't have the failure", "它的日志里没有这次故障")
 	}}
-	return expect.Provided(expect.Considers(node1, node3, lab.HealthFail), flagsWaiting, logs,
-		expectSlotsCounted(node1, "cluster_slots_ok", lab.HealthOK),
-		expectSlotsCounted(node1, "cluster_slots_fail", lab.HealthFail),
+	return expect.Provided(expect.Considers(node1, node3, view.HealthFail), flagsWaiting, logs,
+		expectSlotsCounted(node1, "cluster_slots_ok", view.HealthOK),
+		expectSlotsCounted(node1, "cluster_slots_fail", view.HealthFail),
 	).Named("node-1 considers node-3 fail, and shows each node's flags and slots",
 		"node-1 认为 node-3 已 fail，并列出各节点的标志和槽")
 }

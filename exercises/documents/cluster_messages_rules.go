@@ -9,7 +9,7 @@ import (
 	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // plannedCluster returns the needs of a step in which the first three of five nodes serve the slots.
@@ -84,7 +84,7 @@ func thirdShardNeeds() []kit.Need {
 
 // needThirdShard needs node-3 or node-4 to have the last slots, with the nodes after it as replicas.
 func needThirdShard(_ context.Context, _ *kit.Run, l clusterkit.Layout) error {
-	master := l.Owner(lab.SlotOf("foo"))
+	master := l.Owner(view.SlotOf("foo"))
 	if master != node3 && master != node4 {
 		return kit.Unmetf("neither node-3 nor node-4 has the slot of foo", "foo 的槽既不在 node-3 上，也不在 node-4 上").
 			Lasting(clusterkit.CommandTime)

@@ -8,7 +8,7 @@ import (
 	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // shardCount is how many masters both documents create.
@@ -118,7 +118,7 @@ func slotsAreNotHalfAssigned(ctx context.Context, r *kit.Run) error {
 			assigned += slots.Last - slots.First + 1
 		}
 	}
-	if assigned == 0 || assigned == lab.SlotCount {
+	if assigned == 0 || assigned == view.SlotCount {
 		return nil
 	}
 	return kit.Unmetf("only some of the slots are assigned", "只分配了一部分槽")

@@ -36,7 +36,7 @@ func clusterRoutineStep(observer string, seesFailure kit.Check, roles []kit.Role
 }
 
 // ownView returns what a member says in CLUSTER NODES.
-func ownView(ctx context.Context, r *kit.Run, node string) (*lab.ClusterView, error) {
+func ownView(ctx context.Context, r *kit.Run, node string) (*view.ClusterView, error) {
 	v, err := expect.ClusterNodes(ctx, r)
 	if err != nil {
 		return nil, err
@@ -52,7 +52,7 @@ func expectSlotCounts(node string) kit.Check {
 		if err != nil {
 			return "", err
 		}
-		assigned, byHealth := 0, map[lab.Health]int{}
+		assigned, byHealth := 0, map[view.Health]int{}
 		for _, m := range own.Members {
 			for _, s := range m.Slots {
 				assigned += s.Last - s.First + 1
@@ -62,8 +62,8 @@ func expectSlotCounts(node string) kit.Check {
 		counts := func(name string, want int) kit.Check {
 			return expect.ClusterInfo(node, "cluster_slots_"+name, strconv.Itoa(want))
 		}
-		return allOf(counts("assigned", assigned), counts("ok", byHealth[lab.HealthOK]),
-			counts("pfail", byHealth[lab.HealthPFail]), counts("fail", byHealth[lab.HealthFail])).Probe(ctx, r)
+		return allOf(counts("assigned", assigned), counts("ok", byHealth[view.HealthOK]),
+			counts("pfail", byHealth[view.HealthPFail]), counts("fail", byHealth[view.HealthFail])).Probe(ctx, r)
 	}}
 }
 
@@ -106,7 +106,7 @@ func clusterFilesStep(observer string, dead kit.Role, roles []kit.Role, needs []
 }
 
 // readNodesFile reads the cluster's state from the file that a node would use at its next start. The state has a Me.
-func readNodesFile(r *kit.Run, node string) (saved *lab.ClusterView, name string, err error) {
+func readNodesFile(r *kit.Run, node string) (saved *view.ClusterView, name string, err error) {
 	name, err = savedValue(r, node, nodesFileDirective, "nodes.conf")
 	if err != nil {
 		return nil, "", err

@@ -10,11 +10,11 @@ import (
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/version"
 )
 
-func slotByFormula(key string) int { return int(clusterkit.CRC16(key)) % lab.SlotCount }
+func slotByFormula(key string) int { return int(clusterkit.CRC16(key)) % view.SlotCount }
 
 // expectFormulaOn expects nodes to compute the slot of a key by the formula. Other keys try every bit of the result.
 func expectFormulaOn(key string, nodes ...string) kit.Check {
@@ -62,7 +62,7 @@ func expectAskTo(source, target, key string) kit.Check {
 		if err != nil {
 			return "", err
 		}
-		want := fmt.Sprintf("ASK %d %s", lab.SlotOf(key), r.Lab.MustNode(target).Addr())
+		want := fmt.Sprintf("ASK %d %s", view.SlotOf(key), r.Lab.MustNode(target).Addr())
 		return reply.String(), expect.ErrorIf(r, reply.Text != want, "not %s", "不是 %s", want)
 	}}
 }
@@ -115,7 +115,7 @@ func expectOnlyDatabaseZero(node string) kit.Check {
 // expectDownWithoutSlots expects a node to refuse a key, unless the learner has assigned all slots already.
 func expectDownWithoutSlots(node, key string) kit.Check {
 	return clusterkit.AboutLayout("", "", func(ctx context.Context, r *kit.Run, l clusterkit.Layout) (string, error) {
-		if l.Owner(lab.SlotOf(key)) != "" {
+		if l.Owner(view.SlotOf(key)) != "" {
 			return "", nil
 		}
 		return expect.Fails(node, "CLUSTERDOWN", "GET", key).Probe(ctx, r)
@@ -156,7 +156,7 @@ func expectSlotLists(node string, keys ...string) kit.Check {
 		if err != nil {
 			return "", err
 		}
-		slot := lab.SlotOf(keys[0])
+		slot := view.SlotOf(keys[0])
 		count, err := n.Client().ClusterCountKeysInSlot(ctx, slot).Result()
 		if err != nil {
 			return "", err

@@ -8,8 +8,8 @@ import (
 	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
 	"redislab/lab/message"
+	"redislab/lab/view"
 )
 
 func sixNodes() []string { return []string{node1, node2, node3, node4, node5, node6} }
@@ -100,7 +100,7 @@ func awaitReplicasInSync(ctx context.Context, r *kit.Run) error {
 		return err
 	}
 	for _, n := range v.Nodes {
-		if n.Role != lab.Replica || r.Lab.MustNode(n.MasterID).State() != lab.StateUp {
+		if n.Role != view.Replica || r.Lab.MustNode(n.MasterID).State() != view.StateUp {
 			continue
 		}
 		if err := expect.CaughtUp(n.MasterID, n.ID)(ctx, r); err != nil {
@@ -112,7 +112,7 @@ func awaitReplicasInSync(ctx context.Context, r *kit.Run) error {
 
 // expectReplaced expects most nodes to name another master for a key than the old one.
 func expectReplaced(old kit.Role, key string) kit.Check {
-	slot := lab.SlotOf(key)
+	slot := view.SlotOf(key)
 	name := kit.Textf("slot %d has a new master in place of %s", "槽 %d 有了新的主节点，不再是 %s", slot, old.String())
 	judge := func(ctx context.Context, r *kit.Run, owner string) (string, error) {
 		if owner == old.In(r) || owner == "" {
@@ -125,7 +125,7 @@ func expectReplaced(old kit.Role, key string) kit.Check {
 
 func needReplicaForSlotOf(key string) clusterkit.Rule {
 	return func(ctx context.Context, r *kit.Run, l clusterkit.Layout) error {
-		return clusterkit.HasReplica(l.Owner(lab.SlotOf(key)))(ctx, r, l)
+		return clusterkit.HasReplica(l.Owner(view.SlotOf(key)))(ctx, r, l)
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // These trials are about what redis-cli --cluster plans, refuses and reports.
@@ -165,7 +166,7 @@ func tryPlanningReshard(giver, taker kit.Role) clusterTrial {
 }
 
 func slotsOf(l clusterkit.Layout, master string) (slots []int) {
-	for slot := range lab.SlotCount {
+	for slot := range view.SlotCount {
 		if l.Owner(slot) == master {
 			slots = append(slots, slot)
 		}

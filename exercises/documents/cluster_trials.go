@@ -7,6 +7,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // aboutLayout returns a check without a name, for expect.Provided.
@@ -63,6 +64,6 @@ func countCalls(ctx context.Context, r *kit.Run, nodes []string, commands ...str
 }
 
 // isUpheaval reports whether an event begins a disturbance, and doesn't only end one.
-func isUpheaval(e lab.Event) bool {
+func isUpheaval(e view.Event) bool {
 	return expect.IsDisturbance(e) && e.Kind != lab.EventResumed && e.Kind != lab.EventHealed
 }

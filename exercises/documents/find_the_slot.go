@@ -10,15 +10,16 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // findTheSlotLesson: the learner plays a client of a cluster, and sees how its nodes keep in touch.
 func findTheSlotLesson() kit.Exercise {
-	slot := lab.SlotOf("name")
+	slot := view.SlotOf("name")
 	owner := clusterkit.OwnerRole("owner", node2, slot)
 	entry := clusterkit.OtherMasterRole("entry", node1, owner)
 	roles, at, via := []kit.Role{owner, entry}, owner.String(), entry.String()
-	notSuspected := expect.ClusterInfo(via, "cluster_slots_ok", fmt.Sprint(lab.SlotCount))
+	notSuspected := expect.ClusterInfo(via, "cluster_slots_ok", fmt.Sprint(view.SlotCount))
 	read := clusterkit.Read("name-read", "", "name")
 	return kit.Exercise{
 		ID: FindTheSlotID, Chapter: ChapterID,

@@ -7,7 +7,7 @@ import (
 	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // psyncNeeds returns the needs that node-1 runs as a master, with these replicas.
@@ -92,7 +92,7 @@ func promotionHasNotBegun(ctx context.Context, r *kit.Run) error {
 
 func hasEnded(r *kit.Run, node string) bool {
 	state := r.Lab.MustNode(node).State()
-	return state == lab.StateStopped || state == lab.StateKilled
+	return state == view.StateStopped || state == view.StateKilled
 }
 
 func masterLacksStray() kit.Need {

@@ -12,6 +12,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/resp"
 )
 
@@ -37,11 +38,11 @@ func readGoals(t *testing.T) map[string]string {
 type oracle struct {
 	*learner
 	goal        string
-	before, now lab.View
+	before, now view.View
 	logLines    map[string]int               // by node, when the attempt began
 	replies     map[string]string            // by node; under kit.LabNode those of other lines
 	refusals    map[string]string            // the error counters that the learner's lines have raised, by node
-	faults      []lab.Fault                  // all that were in force after one of these lines
+	faults      []view.Fault                 // all that were in force after one of these lines
 	dataBefore  map[string]map[string]string // by node, if the goal is about a change
 	took        time.Duration                // to type the lines
 }
@@ -87,7 +88,7 @@ func wholeLog(n *lab.Node) []string {
 }
 
 func (o *oracle) errorCounts(n *lab.Node) map[string]string {
-	if n.State() != lab.StateUp || !strings.Contains(o.goal, "refused") {
+	if n.State() != view.StateUp || !strings.Contains(o.goal, "refused") {
 		return nil
 	}
 	counts, err := n.Info(o.t.Context(), "errorstats")
@@ -138,7 +139,7 @@ func (o *oracle) subjects(who string) (nodes []string, least int) {
 
 // holds judges the verbs about the attempt and the network, which also apply to a node that is down.
 func (o *oracle) holds(id, verb, object string) bool {
-	cuts := func(f lab.Fault) bool { return f.From == id && f.To == object || f.From == object && f.To == id }
+	cuts := func(f view.Fault) bool { return f.From == id && f.To == object || f.From == object && f.To == id }
 	switch verb {
 	case "replied":
 		return strings.Contains(o.replies[id], object)
@@ -164,10 +165,10 @@ func (o *oracle) holds(id, verb, object string) bool {
 		return regexp.MustCompile(`(?m)^(replicaof|slaveof) .*` + object + `$`).Match(file)
 	}
 	now := o.now.Node(id)
-	return now.State == lab.StateUp && o.holdsOfRunning(o.before.Node(id), now, verb, object)
+	return now.State == view.StateUp && o.holdsOfRunning(o.before.Node(id), now, verb, object)
 }
 
-func (o *oracle) holdsOfRunning(before, now lab.NodeView, verb, object string) bool {
+func (o *oracle) holdsOfRunning(before, now view.NodeView, verb, object string) bool {
 	name, value, hasValue := strings.Cut(object, "=")
 	number, _ := strconv.Atoi(object) // 0 for the verbs without one
 	switch verb {
@@ -176,14 +177,14 @@ func (o *oracle) holdsOfRunning(before, now lab.NodeView, verb, object string) b
 	case "started":
 		return now.RunID != before.RunID
 	case "master":
-		return now.Role == lab.Master
+		return now.Role == view.Master
 	case "promoted":
-		return before.Role == lab.Replica && now.Role == lab.Master
+		return before.Role == view.Replica && now.Role == view.Master
 	case "follows":
 		return now.LinkStatus == "up" && (object == "" || now.MasterID == object)
 	case "replicas":
-		isReplica := func(n lab.NodeView) bool { return n.State == lab.StateUp && n.MasterID == now.ID }
-		return len(slices.DeleteFunc(slices.Clone(o.now.Nodes), func(n lab.NodeView) bool { return !isReplica(n) })) == number
+		isReplica := func(n view.NodeView) bool { return n.State == view.StateUp && n.MasterID == now.ID }
+		return len(slices.DeleteFunc(slices.Clone(o.now.Nodes), func(n view.NodeView) bool { return !isReplica(n) })) == number
 	case "wrote":
 		return now.Offset-before.Offset >= int64(number)
 	case "filled":
@@ -191,7 +192,7 @@ func (o *oracle) holdsOfRunning(before, now lab.NodeView, verb, object string) b
 	case "changed":
 		return !maps.Equal(o.data(now.ID), o.dataBefore[now.ID])
 	case "copies":
-		return o.now.Node(object).State == lab.StateUp && maps.Equal(o.data(now.ID), o.data(object))
+		return o.now.Node(object).State == view.StateUp && maps.Equal(o.data(now.ID), o.data(object))
 	case "outranks":
 		own, theirs := o.setting(now.ID, "replica-priority"), o.setting(object, "replica-priority")
 		return own > 0 && (theirs == 0 || own <= theirs)
@@ -224,7 +225,7 @@ func (o *oracle) holdsOfRunning(before, now lab.NodeView, verb, object string) b
 	return now.Cluster != nil && o.holdsInCluster(before.Cluster, now.Cluster, verb, object)
 }
 
-func (o *oracle) holdsInCluster(before, now *lab.ClusterView, verb, object string) bool {
+func (o *oracle) holdsInCluster(before, now *view.ClusterView, verb, object string) bool {
 	number, _ := strconv.Atoi(object) // 0 for the verbs without one
 	switch verb {
 	case "serves":
@@ -236,7 +237,7 @@ func (o *oracle) holdsInCluster(before, now *lab.ClusterView, verb, object strin
 	case "gave":
 		return slotCount(now) < slotCount(before)
 	case "owns":
-		hasSlot := func(s lab.Slots) bool { return object == "" || s.First <= number && number <= s.Last }
+		hasSlot := func(s view.Slots) bool { return object == "" || s.First <= number && number <= s.Last }
 		return slices.ContainsFunc(now.Me().Slots, hasSlot)
 	case "slot-keys":
 		slot, count, _ := strings.Cut(object, "=")
@@ -249,7 +250,7 @@ func (o *oracle) holdsInCluster(before, now *lab.ClusterView, verb, object strin
 	return false
 }
 
-func slotCount(v *lab.ClusterView) (count int) {
+func slotCount(v *view.ClusterView) (count int) {
 	for _, s := range v.Me().Slots {
 		count += s.Last - s.First + 1
 	}

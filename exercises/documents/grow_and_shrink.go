@@ -11,6 +11,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/message"
+	"redislab/lab/view"
 	"redislab/node/version"
 )
 
@@ -76,9 +77,9 @@ func setUpSteps() []kit.Step {
 }
 
 func keySteps() []kit.Step {
-	foo := clusterkit.OwnerRole("foo-master", node3, lab.SlotOf("foo"))
+	foo := clusterkit.OwnerRole("foo-master", node3, view.SlotOf("foo"))
 	notFoo := clusterkit.OtherMasterRole("not-foo-master", node1, foo)
-	hello := clusterkit.OwnerRole("hello-master", node1, lab.SlotOf("hello"))
+	hello := clusterkit.OwnerRole("hello-master", node1, view.SlotOf("hello"))
 	notHello := clusterkit.OtherMasterRole("not-hello-master", node3, hello)
 	redirects := expect.Moved(notFoo.String(), foo.String(), "GET", "foo")
 	return []kit.Step{
@@ -214,7 +215,7 @@ func leaveSteps() []kit.Step {
 }
 
 func failoverSteps() []kit.Step {
-	victim := clusterkit.VictimRole(node1, lab.SlotOf("foo"))
+	victim := clusterkit.VictimRole(node1, view.SlotOf("foo"))
 	observer, promoted := clusterkit.OtherMasterRole("observer", node2, victim), promotedRole()
 	entry := entryRole(promoted)
 	dead, via := victim.String(), entry.String()

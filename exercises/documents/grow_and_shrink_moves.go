@@ -9,7 +9,7 @@ import (
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
+	"redislab/lab/view"
 )
 
 const labKeyPrefix = "item:"
@@ -20,8 +20,8 @@ func labKeys(count int) (keys []string) {
 	const groupSize = 12
 	groups := count / 2 / groupSize
 	for group, tag := 0, 0; group < groups; tag++ {
-		stride := lab.SlotCount / groups
-		below := lab.SlotCount - group*stride - lab.SlotOf(strconv.Itoa(tag))
+		stride := view.SlotCount / groups
+		below := view.SlotCount - group*stride - view.SlotOf(strconv.Itoa(tag))
 		if below <= 0 || below > stride/2 {
 			continue
 		}
@@ -47,7 +47,7 @@ func addKeys(count int) expect.Action {
 		for _, master := range l.Masters() {
 			pipe := r.Lab.MustNode(master).Client().Pipeline()
 			for i, key := range keys {
-				if l.Owner(lab.SlotOf(key)) == master {
+				if l.Owner(view.SlotOf(key)) == master {
 					pipe.SetNX(ctx, key, i, 0)
 				}
 			}
@@ -67,7 +67,7 @@ func countLabKeys(ctx context.Context, r *kit.Run, l clusterkit.Layout) (count i
 			return 0, err
 		}
 		for _, key := range keys {
-			if l.Owner(lab.SlotOf(key)) == master {
+			if l.Owner(view.SlotOf(key)) == master {
 				count++
 			}
 		}
@@ -134,12 +134,12 @@ func expectNoKeyLost(key string) kit.Check {
 // expectFollowsTaker expects an emptied master that has become a replica to follow a master with one of its slots,
 // unless the learner has given it another.
 func expectFollowsTaker(leaver kit.Role) kit.Check {
-	const slotsVal kit.Key[[]lab.Slots] = "last-slots"
+	const slotsVal kit.Key[[]view.Slots] = "last-slots"
 	c := aboutLayout(func(ctx context.Context, r *kit.Run, l clusterkit.Layout) (string, error) {
 		id, had := leaver.In(r), slotsVal.Or(r, nil)
 		master := l.MasterOf(id)
 		wasOurs := func(slot int) bool {
-			return slices.ContainsFunc(had, func(s lab.Slots) bool { return s.First <= slot && slot <= s.Last })
+			return slices.ContainsFunc(had, func(s view.Slots) bool { return s.First <= slot && slot <= s.Last })
 		}
 		if master == "" || len(had) == 0 || slices.ContainsFunc(slotsOf(l, master), wasOurs) {
 			return "", nil
@@ -185,7 +185,7 @@ func answerSlotsOfNewcomer(node kit.Role) func(context.Context, *kit.Run) (strin
 		switch slots := l.Slots(node.In(r)); {
 		case slots == 0 || hadJoinedVal.Or(r, false):
 			return "none", err
-		case slots == lab.SlotCount/4:
+		case slots == view.SlotCount/4:
 			return "share", err
 		}
 		return "gradual", err

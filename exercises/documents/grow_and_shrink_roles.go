@@ -8,7 +8,7 @@ import (
 
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // newMasterRole is the one of the two new nodes that has got furthest towards being a master.
@@ -37,7 +37,7 @@ func leaverRole() kit.Role {
 		}
 		leaver := name.Or(r, node3)
 		if len(l.Masters()) > shardCount {
-			return append([]string{l.Owner(lab.SlotCount - 1)}, l.Masters()...)
+			return append([]string{l.Owner(view.SlotCount - 1)}, l.Masters()...)
 		}
 		if l.Slots(leaver) == 0 {
 			return []string{leaver}
@@ -111,7 +111,7 @@ func promotedSince(r *kit.Run, l clusterkit.Layout) []string {
 func promotedRole() kit.Role {
 	return clusterkit.Role("promoted", node4, func(r *kit.Run, l clusterkit.Layout) []string {
 		all := l.Where(func(id string) bool { return slices.Contains(l.Masters(), l.MasterOf(id)) })
-		recent := l.Replicas(l.Owner(lab.SlotOf("foo")))
+		recent := l.Replicas(l.Owner(view.SlotOf("foo")))
 		added := l.Replicas(addedShardRole().In(r))
 		return firstFilled(promotedSince(r, l), without(added, recent...), without(all, recent...), all)
 	})

@@ -13,6 +13,7 @@ import (
 	"redislab/exercises/kit/wire"
 	"redislab/lab"
 	"redislab/lab/message"
+	"redislab/lab/view"
 	"redislab/node/cluster/bus"
 )
 
@@ -68,7 +69,9 @@ type pauseTrial struct {
 	wasServed atomic.Bool
 }
 
-func (t *pauseTrial) Wants(h message.Header) bool { return h.Link == lab.BusLink && h.From == t.master }
+func (t *pauseTrial) Wants(h message.Header) bool {
+	return h.Link == view.BusLink && h.From == t.master
+}
 
 func (t *pauseTrial) Hear(m message.Message) {
 	if m.Packet == nil || m.Packet.MFlags&bus.Paused == 0 {

@@ -6,7 +6,7 @@ import (
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // In goal mode, the names of a step's checks are its goal. So a check of two conditions has a name that states both.
@@ -54,7 +54,7 @@ func expectBothDown(a, b string) kit.Check {
 
 // expectFailed expects an observer to mark the node with this role as failed.
 func expectFailed(observer string, role kit.Role) kit.Check {
-	hasFailed := func(node string) kit.Check { return expect.Considers(observer, node, lab.HealthFail) }
+	hasFailed := func(node string) kit.Check { return expect.Considers(observer, node, view.HealthFail) }
 	return expect.OfRole(role, hasFailed).In(clusterkit.ElectionTimeout)
 }
 

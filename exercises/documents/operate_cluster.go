@@ -9,7 +9,9 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/message"
+	"redislab/lab/view"
 )
 
 const (
@@ -21,7 +23,7 @@ const (
 func operateLesson() kit.Exercise {
 	return clusterkit.LessonWithoutFailures(kit.Exercise{ // its node timeout is short on every backend
 		ID:    OperateID,
-		Needs: []lab.Capability{lab.CanFault},
+		Needs: []backend.Capability{backend.CanFault},
 		Topology: func() lab.Topology {
 			return clusterkit.WithGossipTimeout(clusterkit.SixNodesPlusReplica()).With(
 				lab.Set(clusterkit.ValidityFactorDirective, "0"),   // a replica stays electable while the learner reads
@@ -34,8 +36,8 @@ func operateLesson() kit.Exercise {
 
 // rackSteps cut node-3 and its replica off from the others.
 func rackSteps() []kit.Step {
-	link := plannedCut{[]string{node1}, []string{node3}, lab.AnyClass}
-	rack := plannedCut{[]string{node3, node4}, []string{node1, node2, node5, node6, node7}, lab.AnyClass}
+	link := plannedCut{[]string{node1}, []string{node3}, view.AnyClass}
+	rack := plannedCut{[]string{node3, node4}, []string{node1, node2, node5, node6, node7}, view.AnyClass}
 	needs := func(cut plannedCut, more ...kit.Need) []kit.Need {
 		return append([]kit.Need{
 			cut.needNoOtherFault, expect.Running(node4), expect.Running(rack.otherSide...),
@@ -43,14 +45,14 @@ func rackSteps() []kit.Step {
 		}, more...)
 	}
 	shard := despiteFaults(needInCharge(node3), needReplicasOf(node3, node4))
-	suspects := expect.Provided(expectHealth(node1, node3, lab.HealthPFail),
-		expectSuspectedOnTime(node3, operateTimeout), expectSlotsCounted(node1, "cluster_slots_pfail", lab.HealthPFail),
+	suspects := expect.Provided(expectHealth(node1, node3, view.HealthPFail),
+		expectSuspectedOnTime(node3, operateTimeout), expectSlotsCounted(node1, "cluster_slots_pfail", view.HealthPFail),
 	).Named("after the timeout, node-1 considers node-3 and its slots pfail", "超时之后，node-1 认为 node-3 和它的槽是 pfail")
-	staysTrusted := expect.Provided(expect.Considers(node2, node3, lab.HealthOK),
+	staysTrusted := expect.Provided(expect.Considers(node2, node3, view.HealthOK),
 		expectWatched(operateWatch), expectReportHeard(node2, node3),
 	).Named("node-2 has one report about node-3, but still considers it ok", "node-2 收到一份关于 node-3 的报告，但仍认为它是 ok")
-	hasFailed := expect.Provided(expectHealth(node2, node3, lab.HealthFail),
-		expectHealth(node2, node4, lab.HealthFail), expectNoReads(node2))
+	hasFailed := expect.Provided(expectHealth(node2, node3, view.HealthFail),
+		expectHealth(node2, node4, view.HealthFail), expectNoReads(node2))
 	staysReplica := expect.Role(node4, "slave")
 	return []kit.Step{
 		{
@@ -89,7 +91,7 @@ func rackSteps() []kit.Step {
 			Look: []kit.Cmd{cli(node4, "cluster nodes | grep master")},
 			Checks: []kit.Check{
 				expect.Down(node3),
-				expect.Provided(expectHealth(node4, node3, lab.HealthPFail), expectNoReads(node1)).
+				expect.Provided(expectHealth(node4, node3, view.HealthPFail), expectNoReads(node1)).
 					Named("node-4 considers node-3 only pfail, and node-1 replies CLUSTERDOWN",
 						"node-4 只认为 node-3 是 pfail，node-1 回复 CLUSTERDOWN"),
 				expect.Provided(staysReplica, expectWatched(operateWatch)),
@@ -111,7 +113,7 @@ func rackSteps() []kit.Step {
 
 // rankSteps let the two replicas of node-1 compete.
 func rankSteps() []kit.Step {
-	link := plannedCut{[]string{node1}, []string{node7}, lab.ReplicationLink}
+	link := plannedCut{[]string{node1}, []string{node7}, view.ReplicationLink}
 	shard := despiteFaults(needInCharge(node1), needReplicasOf(node1, node5, node7))
 	others := expect.Running(node2, node4, node5, node6, node7)
 	return []kit.Step{
@@ -154,7 +156,7 @@ func rankSteps() []kit.Step {
 
 func upkeepSteps() []kit.Step {
 	const tagSlot = "6093" // of "hot"
-	owner := clusterkit.OwnerRole("hot-master", node2, lab.SlotOf("hot"))
+	owner := clusterkit.OwnerRole("hot-master", node2, view.SlotOf("hot"))
 	hasTagged := expect.Reply(owner.String(), "3", "EXISTS", "{hot}a", "{hot}b", "{hot}c")
 	return []kit.Step{
 		{
@@ -194,7 +196,7 @@ func upkeepSteps() []kit.Step {
 }
 
 func proxyStep() kit.Step {
-	owner := clusterkit.OwnerRole("visits-master", node4, lab.SlotOf("visits"))
+	owner := clusterkit.OwnerRole("visits-master", node4, view.SlotOf("visits"))
 	other := clusterkit.OtherMasterRole("other-master", node5, owner)
 	return kit.Step{
 		Name:  "proxy",
@@ -215,13 +217,13 @@ func proxyStep() kit.Step {
 }
 
 func twoMastersStep() kit.Step {
-	survivor := clusterkit.OwnerRole("survivor", node5, lab.SlotOf("hello"))
-	first := clusterkit.OwnerRole("first-victim", node6, lab.SlotOf("hot"))
-	second := clusterkit.OwnerRole("second-victim", node4, lab.SlotCount-1)
+	survivor := clusterkit.OwnerRole("survivor", node5, view.SlotOf("hello"))
+	first := clusterkit.OwnerRole("first-victim", node6, view.SlotOf("hot"))
+	second := clusterkit.OwnerRole("second-victim", node4, view.SlotCount-1)
 	needOthers := func(ctx context.Context, r *kit.Run) error {
 		return expect.Running(without(append(sixNodes(), node7), first.In(r), second.In(r))...)(ctx, r)
 	}
-	suspected := func(node string) kit.Check { return expectHealth(survivor.String(), node, lab.HealthPFail) }
+	suspected := func(node string) kit.Check { return expectHealth(survivor.String(), node, view.HealthPFail) }
 	name := kit.Textf("%s considers %s and %s pfail, and the cluster down", "%s 认为 %s 和 %s 是 pfail，集群不可用",
 		survivor.String(), first.String(), second.String())
 	suspectsBoth := expect.Both(expect.OfRole(first, suspected), expect.OfRole(second, suspected)).Named(name.En, name.Zh)
@@ -240,7 +242,7 @@ func twoMastersStep() kit.Step {
 	}
 }
 
-func expectHealth(observer, node string, want lab.Health) kit.Check {
+func expectHealth(observer, node string, want view.Health) kit.Check {
 	return expect.Considers(observer, node, want).In(clusterkit.ElectionTimeout)
 }
 

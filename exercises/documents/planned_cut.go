@@ -8,14 +8,14 @@ import (
 	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
 	linkrule "redislab/lab/netfault/rule"
+	"redislab/lab/view"
 )
 
 // plannedCut is a cut between two groups of nodes that a lesson asks for, and that may last for several steps.
 type plannedCut struct {
 	side, otherSide []string
-	class           lab.Class // of the traffic; a partition has lab.AnyClass
+	class           view.Class // of the traffic; a partition has lab.AnyClass
 }
 
 // cutBetween returns the cut of one link. A name may be the placeholder of a role.
@@ -29,7 +29,7 @@ func (c plannedCut) command() kit.Cmd {
 	return kit.AtLab(strings.TrimSpace("cut " + sides + " " + string(c.class)))
 }
 
-func (c plannedCut) includes(r *kit.Run, f lab.Fault) bool {
+func (c plannedCut) includes(r *kit.Run, f view.Fault) bool {
 	has := func(side []string, node string) bool {
 		return slices.ContainsFunc(side, func(name string) bool { return r.Expand(name) == node })
 	}
@@ -41,7 +41,7 @@ func (c plannedCut) isMade(r *kit.Run) bool {
 	faults := r.Lab.Faults()
 	for _, a := range c.side {
 		for _, b := range c.otherSide {
-			cuts := func(f lab.Fault) bool { return c.includes(r, f) && f.Touches(r.Expand(a), r.Expand(b), c.class) }
+			cuts := func(f view.Fault) bool { return c.includes(r, f) && f.Touches(r.Expand(a), r.Expand(b), c.class) }
 			if !slices.ContainsFunc(faults, cuts) {
 				return false
 			}
@@ -58,7 +58,7 @@ func (c plannedCut) needNoOtherFault(ctx context.Context, r *kit.Run) error {
 		}
 	}
 	for _, n := range r.Lab.Nodes() {
-		if n.State() == lab.StatePaused {
+		if n.State() == view.StatePaused {
 			return expect.Running(n.ID())(ctx, r)
 		}
 	}
@@ -91,7 +91,7 @@ func (c plannedCut) expectHealed() kit.Check {
 
 // isPartlyMade reports whether one of the links is cut, in at least one direction.
 func (c plannedCut) isPartlyMade(r *kit.Run) bool {
-	return slices.ContainsFunc(r.Lab.Faults(), func(f lab.Fault) bool { return c.includes(r, f) })
+	return slices.ContainsFunc(r.Lab.Faults(), func(f view.Fault) bool { return c.includes(r, f) })
 }
 
 // expectMade expects the link between two single nodes to be cut. Without a cut, a replica is behind only for a moment.

@@ -24,6 +24,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/view"
 	"redislab/node/freeport"
 	"redislab/node/testset"
 )
@@ -114,7 +115,7 @@ func recordSetUp(l *learner, lastStep string) (s setUp) {
 		file := filepath.Join(n.ID(), filepath.Base(n.ConfigFile()))
 		s.nodes = append(s.nodes, setUpNode{
 			id: n.ID(), dir: n.Dir(), file: file, config: string(config), port: n.Port(),
-			isRunning: n.State() == lab.StateUp,
+			isRunning: n.State() == view.StateUp,
 		})
 	}
 	isBuilt := slices.ContainsFunc(s.nodes, func(n setUpNode) bool { return !n.isRunning })
@@ -132,7 +133,7 @@ func recordSetUp(l *learner, lastStep string) (s setUp) {
 		if i < len(s.nodes) {
 			s.nodes[i].password = n.ClientOptions(lab.ClientEnd).Password
 		}
-		if n.State() == lab.StateUp {
+		if n.State() == view.StateUp {
 			s.roles = append(s.roles, describeRole(l.t.Context(), n.ID(), n.Client(), s.nameOfPort))
 		}
 	}

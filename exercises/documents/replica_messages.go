@@ -11,6 +11,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/message"
 	"redislab/node/config/confline"
 )
@@ -19,7 +20,7 @@ import (
 func replicaMessagesLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: ReplicaMessagesID, Chapter: ChapterID,
-		Needs: []lab.Capability{lab.CanOneWay},
+		Needs: []backend.Capability{backend.CanOneWay},
 		Topology: func() lab.Topology {
 			return replkit.With(lab.OneToMany(2).With(lab.Set("repl-diskless-sync", "no")), replkit.NoReplPings())
 		},

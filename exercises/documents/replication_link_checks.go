@@ -12,6 +12,7 @@ import (
 	"redislab/exercises/kit/wire"
 	"redislab/lab"
 	"redislab/lab/message"
+	"redislab/lab/view"
 )
 
 // These checks judge what node-1 and a replica send each other. These conditions hold where the lab can't
@@ -267,7 +268,7 @@ func expectNoResync(replica string) kit.Check {
 		if len(requests) == 0 || requests[0].At.Sub(beganVal.Or(r, time.Time{})) > shortCut {
 			return nil
 		}
-		_, hasRestarted := expect.FirstEvent(r, func(e lab.Event) bool { return e.Kind == lab.EventStarted })
+		_, hasRestarted := expect.FirstEvent(r, func(e view.Event) bool { return e.Kind == lab.EventStarted })
 		isLearners := hasRestarted || endingCommands(ctx, r) != killsVal.Or(r, 0)
 		return expect.ErrorIf(r, !isLearners, "%s has had to send a new PSYNC", "%s 不得不重新发送 PSYNC", replica)
 	}

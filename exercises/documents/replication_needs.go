@@ -9,7 +9,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
+	"redislab/lab/view"
 )
 
 func threeNodes() []string { return []string{node1, node2, node3} }
@@ -17,7 +17,7 @@ func threeNodes() []string { return []string{node1, node2, node3} }
 // isRunning reports whether a node runs. Like the other names in this file, it may be the placeholder of a role.
 func isRunning(r *kit.Run, node string) bool {
 	n, err := r.Node(node)
-	return err == nil && n.State() == lab.StateUp
+	return err == nil && n.State() == view.StateUp
 }
 
 func runningOf(r *kit.Run, nodes ...string) []string {

@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/rdb"
 )
 
@@ -137,7 +138,7 @@ func expectOnlyMissingWrites(replica string) kit.Check {
 func expectSavedByStop(master, replica string) kit.Check {
 	const savesVal kit.Key[bool] = "saves-at-stop"
 	c := expect.Condition(func(ctx context.Context, r *kit.Run) error {
-		if !savesVal.Or(r, false) || r.Lab.MustNode(master).State() != lab.StateStopped {
+		if !savesVal.Or(r, false) || r.Lab.MustNode(master).State() != view.StateStopped {
 			return nil
 		}
 		if _, wasStopped := expect.FirstEvent(r, expect.Kind(lab.EventStopped, master)); !wasStopped {

@@ -15,7 +15,9 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
+	"redislab/lab/view"
 	"redislab/node/testset"
 )
 
@@ -26,15 +28,15 @@ type learner struct {
 	*kit.Runner
 	t       *testing.T
 	run     *kit.Run
-	backend func() lab.Backend
+	backend func() backend.Backend
 	hasKey  bool // ownKey has been written
 }
 
-func simulated() lab.Backend { return inproc.Sim() }
+func simulated() backend.Backend { return inproc.Sim() }
 
 func newLearner(t *testing.T, ex kit.Exercise) *learner { return newLearnerOn(t, ex, simulated) }
 
-func newLearnerOn(t *testing.T, ex kit.Exercise, backend func() lab.Backend) *learner {
+func newLearnerOn(t *testing.T, ex kit.Exercise, backend func() backend.Backend) *learner {
 	l := &learner{t: t, backend: backend}
 	t.Cleanup(func() { l.must(l.Close()) })
 	l.open(ex)
@@ -110,7 +112,7 @@ func buildsOwnData(ex kit.Exercise) bool {
 }
 
 func hasOwnKey(n *lab.Node) bool {
-	return n.State() == lab.StateUp && !n.Spec().Sentinel && slices.Contains(n.Keys(), ownKey)
+	return n.State() == view.StateUp && !n.Spec().Sentinel && slices.Contains(n.Keys(), ownKey)
 }
 
 func (l *learner) takeStep() string {

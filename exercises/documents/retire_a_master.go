@@ -11,6 +11,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // RetireID is the ID of the lesson that ends the second document.
@@ -34,15 +35,15 @@ func retireLesson() kit.Exercise {
 }
 
 func clusterWithSmallMaster() lab.Topology {
-	const rest = lab.SlotCount - retiringSlots
+	const rest = view.SlotCount - retiringSlots
 	t := lab.Cluster(shardCount, 1, lab.Set(clusterkit.NodeTimeoutDirective, clusterkit.DefaultNodeTimeoutMs))
-	t.Nodes[0].Slots = []lab.Slots{{First: 0, Last: rest/2 - 1}}
-	t.Nodes[1].Slots = []lab.Slots{{First: rest / 2, Last: rest - 1}}
-	t.Nodes[2].Slots = []lab.Slots{{First: rest, Last: lab.SlotCount - 1}}
+	t.Nodes[0].Slots = []view.Slots{{First: 0, Last: rest/2 - 1}}
+	t.Nodes[1].Slots = []view.Slots{{First: rest / 2, Last: rest - 1}}
+	t.Nodes[2].Slots = []view.Slots{{First: rest, Last: view.SlotCount - 1}}
 	return t
 }
 
-func retiringRole() kit.Role { return clusterkit.OwnerRole("retiring", node3, lab.SlotCount-1) }
+func retiringRole() kit.Role { return clusterkit.OwnerRole("retiring", node3, view.SlotCount-1) }
 
 // retireTask: a new shard joins, and a master leaves.
 func retireTask() kit.Step {

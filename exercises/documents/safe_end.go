@@ -9,6 +9,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // safeEnd is every task's last check: the nodes survive a failure as well as they did at its start. The fields are the
@@ -125,7 +126,7 @@ func (s safeEnd) findLoss(ctx context.Context, r *kit.Run, now safeguards) error
 func (s safeEnd) findExposedSlot(r *kit.Run, before, now safeguards) error {
 	isReplicated := now.replicatedSlots()
 	if s.looseKey != "" {
-		isReplicated[lab.SlotOf(s.looseKey)] = true
+		isReplicated[view.SlotOf(s.looseKey)] = true
 	}
 	for _, master := range slices.Sorted(maps.Keys(before.Replicated)) {
 		if master == s.victim.In(r) {
@@ -153,16 +154,16 @@ func checkCanFailOver(ctx context.Context, r *kit.Run, sentinel string) error {
 // safeguards is what protects the nodes' data at one moment.
 type safeguards struct {
 	Weak           []weakSetting
-	Faults         []string               // of the links between running nodes
-	Replicas       []string               // that have their master's writes, and could reconnect
-	LockedOut      []string               // replicas that have those writes only until their link closes
-	Serving        []string               // the Replicas, their masters, and the masters with slots
-	Replicated     map[string][]lab.Slots // of the masters that have such a replica
-	Masters        int                    // that have slots
-	ReadySentinels []string               // that could fail over; set only at the start
+	Faults         []string                // of the links between running nodes
+	Replicas       []string                // that have their master's writes, and could reconnect
+	LockedOut      []string                // replicas that have those writes only until their link closes
+	Serving        []string                // the Replicas, their masters, and the masters with slots
+	Replicated     map[string][]view.Slots // of the masters that have such a replica
+	Masters        int                     // that have slots
+	ReadySentinels []string                // that could fail over; set only at the start
 }
 
-func (s safeguards) replicatedSlots() (isReplicated [lab.SlotCount]bool) {
+func (s safeguards) replicatedSlots() (isReplicated [view.SlotCount]bool) {
 	for _, slots := range slices.Concat(slices.Collect(maps.Values(s.Replicated))...) {
 		for slot := slots.First; slot <= slots.Last; slot++ {
 			isReplicated[slot] = true
@@ -227,14 +228,14 @@ func (s *safeguards) readReplicas(ctx context.Context, r *kit.Run, settings map[
 func (s *safeguards) readSlots(ctx context.Context, r *kit.Run, followed []string) error {
 	l, err := clusterkit.ReadLayout(ctx, r)
 	s.Masters, s.Serving = len(l.Masters()), append(s.Serving, l.Masters()...)
-	s.Replicated = map[string][]lab.Slots{}
-	for first, slot := 0, 0; slot < lab.SlotCount; slot++ {
+	s.Replicated = map[string][]view.Slots{}
+	for first, slot := 0, 0; slot < view.SlotCount; slot++ {
 		owner := l.Owner(slot)
-		if l.Owner(slot+1) == owner && slot+1 < lab.SlotCount {
+		if l.Owner(slot+1) == owner && slot+1 < view.SlotCount {
 			continue
 		}
 		if slices.Contains(followed, owner) {
-			s.Replicated[owner] = append(s.Replicated[owner], lab.Slots{First: first, Last: slot})
+			s.Replicated[owner] = append(s.Replicated[owner], view.Slots{First: first, Last: slot})
 		}
 		first = slot + 1
 	}

@@ -13,6 +13,7 @@ import (
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // safetyDefaults returns Redis's defaults of the settings that safeEnd reads.
@@ -67,7 +68,7 @@ func readBothSettings(ctx context.Context, r *kit.Run, n *lab.Node) (bothSetting
 	inFile, err := savedSettings(r, n.ID())
 	saved := safetyDefaults()
 	maps.Copy(saved, inFile)
-	if err != nil || n.State() != lab.StateUp {
+	if err != nil || n.State() != view.StateUp {
 		return bothSettings{saved, saved}, err
 	}
 	var replies []*redis.MapStringStringCmd

@@ -12,6 +12,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/config/confline"
 )
 
@@ -165,7 +166,7 @@ func sentinelsAreLinked() kit.Check {
 			if err != nil {
 				return err
 			}
-			isUnlinked := func(peer lab.SeenNode) bool { return slices.Contains(peer.Flags, "disconnected") }
+			isUnlinked := func(peer view.SeenNode) bool { return slices.Contains(peer.Flags, "disconnected") }
 			if slices.ContainsFunc(peers, isUnlinked) {
 				return r.Errorf("%s has no link to another sentinel", "%s 还没有连上另一个哨兵", id)
 			}

@@ -12,11 +12,14 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/event"
 )
 
 func sentinelSays(names ...string) expect.Match {
-	return func(e lab.Event) bool { return e.Kind == lab.EventSentinel && slices.Contains(names, e.Fields["name"]) }
+	return func(e view.Event) bool {
+		return e.Kind == lab.EventSentinel && slices.Contains(names, e.Fields["name"])
+	}
 }
 
 // expectSentinelFailover expects what the routes say of a failover: when it begins, who may lead it, and how it ends.
@@ -29,7 +32,7 @@ func expectSentinelFailover(old kit.Role) kit.Check {
 // noticedInTime expects the 3 s of the prose. They count from the last reply, or from the next ping. role is "master"
 // or "slave", as in the event: another sentinel may only now notice what the last step has killed.
 func noticedInTime(role string) kit.Check {
-	isNotice := func(e lab.Event) bool {
+	isNotice := func(e view.Event) bool {
 		return sentinelSays(event.SDown)(e) && strings.HasPrefix(e.Fields["payload"], role+" ")
 	}
 	return expect.Takes(isNotice, 1700*time.Millisecond, 4500*time.Millisecond)

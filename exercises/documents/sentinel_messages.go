@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/message"
 )
 
@@ -21,7 +22,7 @@ func sentinelMessagesLesson() kit.Exercise {
 	master := watchedMasterRole()
 	return kit.Exercise{
 		ID: SentinelMessagesID, Chapter: ChapterID,
-		Needs:     []lab.Capability{lab.CanFault},
+		Needs:     []backend.Capability{backend.CanFault},
 		Topology:  sentinelsWithDefaults,
 		ExtraTime: failoverWithin,
 		Begin:     program.Unstarted("sentinel", threeSentinels()...),

@@ -12,6 +12,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/config/confline"
 )
 
@@ -42,7 +43,7 @@ func leadingNodes(ctx context.Context, r *kit.Run) ([]string, error) {
 // needStartableSentinels needs files that a sentinel accepts. Appending can't repair them.
 func needStartableSentinels(_ context.Context, r *kit.Run) error {
 	for _, s := range r.Lab.Sentinels() {
-		if s.State() == lab.StateUp {
+		if s.State() == view.StateUp {
 			continue
 		}
 		monitors := 0
@@ -111,7 +112,7 @@ func needPromotableReplica(master kit.Role) kit.Need {
 			return nil
 		}
 		for _, reasons := range r.Lab.WhyNoFailover(lab.MyMaster) {
-			if !slices.ContainsFunc(reasons, func(why lab.Reason) bool { return why.Rule == lab.RuleNoReplica }) {
+			if !slices.ContainsFunc(reasons, func(why view.Reason) bool { return why.Rule == view.RuleNoReplica }) {
 				return nil
 			}
 		}

@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // SlotsAndSettingsID is the ID of the lesson for the second document's first two sections.
@@ -19,7 +20,7 @@ const allowReadsDirective = "cluster-allow-reads-when-down"
 
 // slotsAndSettingsLesson: the learner meets the limits of a running cluster, and loses a whole shard.
 func slotsAndSettingsLesson() kit.Exercise {
-	master := clusterkit.OwnerRole("hello-master", node1, lab.SlotOf("hello"))
+	master := clusterkit.OwnerRole("hello-master", node1, view.SlotOf("hello"))
 	return kit.Exercise{
 		ID: SlotsAndSettingsID, Chapter: ChapterID,
 		Topology: func() lab.Topology { return clusterkit.WithGossipTimeout(lab.Cluster(shardCount, 1)) },
@@ -172,7 +173,7 @@ func expectServesAlone(master string) kit.Check {
 type lostShard struct{ master, replica kit.Role }
 
 func newLostShard() lostShard {
-	master := clusterkit.OwnerRole("lost-master", node3, lab.SlotCount-1)
+	master := clusterkit.OwnerRole("lost-master", node3, view.SlotCount-1)
 	replica := clusterkit.Role("lost-replica", node4, func(r *kit.Run, l clusterkit.Layout) []string {
 		down := without(l.Members, l.Where(l.Runs)...)
 		return firstFilled(l.Replicas(master.In(r)), without(down, master.In(r)))

@@ -8,6 +8,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // A rule says what must not happen during a task. The last state can't show that, so the lab polls the nodes, and reads
@@ -104,7 +105,7 @@ func expectAtSomeTime(state kit.Check) kit.Check {
 }
 
 // eventRule returns a rule that an event of the lab breaks.
-func eventRule(name kit.Text, proofIn func(*kit.Run, lab.Event) (proof kit.Text, isProof bool)) kit.Check {
+func eventRule(name kit.Text, proofIn func(*kit.Run, view.Event) (proof kit.Text, isProof bool)) kit.Check {
 	const lastBefore kit.Key[uint64] = "last-event-before-task"
 	begin := func(_ context.Context, r *kit.Run) error {
 		var last uint64
@@ -135,14 +136,14 @@ func eventRule(name kit.Text, proofIn func(*kit.Run, lab.Event) (proof kit.Text,
 	return c
 }
 
-func endsNode(e lab.Event) bool {
+func endsNode(e view.Event) bool {
 	return slices.Contains([]string{lab.EventKilled, lab.EventStopped, lab.EventExited}, e.Kind)
 }
 
 // ruleKeepRunning forbids deciding an election by taking a candidate away.
 func ruleKeepRunning(a, b kit.Role) kit.Check {
 	name := kit.Textf("%s and %s keep running", "%s 和 %s 一直在运行", a.String(), b.String())
-	return eventRule(name, func(r *kit.Run, e lab.Event) (kit.Text, bool) {
+	return eventRule(name, func(r *kit.Run, e view.Event) (kit.Text, bool) {
 		if !endsNode(e) && e.Kind != lab.EventPaused || e.Node != a.In(r) && e.Node != b.In(r) {
 			return kit.Text{}, false
 		}
@@ -153,7 +154,7 @@ func ruleKeepRunning(a, b kit.Role) kit.Check {
 // ruleEndNoOther forbids ending any node but the master of a key, or the learner could just try them all.
 func ruleEndNoOther(master kit.Role, key string) kit.Check {
 	name := kit.T("no other node has been killed or stopped", "没有杀死或停止其他节点")
-	return eventRule(name, func(r *kit.Run, e lab.Event) (kit.Text, bool) {
+	return eventRule(name, func(r *kit.Run, e view.Event) (kit.Text, bool) {
 		if !endsNode(e) || e.Node == master.In(r) {
 			return kit.Text{}, false
 		}
@@ -164,7 +165,7 @@ func ruleEndNoOther(master kit.Role, key string) kit.Check {
 // ruleStayDown forbids starting two nodes, even for a moment.
 func ruleStayDown(a, b kit.Role) kit.Check {
 	name := kit.Textf("%s and %s stay down", "%s 和 %s 保持宕机", a.String(), b.String())
-	return eventRule(name, func(r *kit.Run, e lab.Event) (kit.Text, bool) {
+	return eventRule(name, func(r *kit.Run, e view.Event) (kit.Text, bool) {
 		if e.Kind != lab.EventStarted || e.Node != a.In(r) && e.Node != b.In(r) {
 			return kit.Text{}, false
 		}
@@ -177,7 +178,7 @@ func ruleStayCut(link plannedCut) kit.Check {
 	a, b := link.side[0], link.otherSide[0]
 	isEnd := func(name string) bool { return name == "" || name == a || name == b } // "" for all links
 	name := kit.Textf("the link between %s and %s stays cut", "%s 与 %s 之间的链路保持断开", a, b)
-	return eventRule(name, func(r *kit.Run, e lab.Event) (kit.Text, bool) {
+	return eventRule(name, func(r *kit.Run, e view.Event) (kit.Text, bool) {
 		if e.Kind != lab.EventHealed {
 			return kit.Text{}, false
 		}
@@ -189,5 +190,5 @@ func ruleStayCut(link plannedCut) kit.Check {
 // answering returns the node if it may answer. Asking a frozen one would only use up a poll's time.
 func answering(r *kit.Run, node string) (n *lab.Node, ok bool) {
 	n, err := r.Node(node)
-	return n, err == nil && n.State() == lab.StateUp && !r.Lab.IsSilent(lab.ClientEnd, n.Addr())
+	return n, err == nil && n.State() == view.StateUp && !r.Lab.IsSilent(lab.ClientEnd, n.Addr())
 }

@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // preferredReplicaTask: the learner has the sentinels promote the replica with the worst priority. No number of
@@ -116,7 +117,7 @@ func expectPromotedBySentinels(node kit.Role) kit.Check {
 
 // slotMasterTask: the learner adds a key to a slot, finds that slot's master, and has it replaced.
 func slotMasterTask() kit.Step {
-	slot := lab.SlotOf(myKey3)
+	slot := view.SlotOf(myKey3)
 	master := clusterkit.OwnerRole("slot-master", node2, slot)
 	replica := clusterkit.ReplicaRole("slot-replica", node6, master)
 	bystander := clusterkit.OtherMasterRole("slot-bystander", node5, master)
@@ -161,7 +162,7 @@ func slotMasterTask() kit.Step {
 func expectOldMasterDown(master kit.Role, key string) kit.Check {
 	name := kit.Textf("the old master of %s is down", "%s 原来的主节点已宕机", key)
 	return expect.That(name.En, name.Zh, func(ctx context.Context, r *kit.Run) (string, error) {
-		if n := r.Lab.MustNode(master.In(r)); n.State() == lab.StateUp || n.State() == lab.StatePaused {
+		if n := r.Lab.MustNode(master.In(r)); n.State() == view.StateUp || n.State() == view.StatePaused {
 			return "", r.Errorf("it hasn't ended", "它还没有结束")
 		}
 		seen, err := expect.Down(master.String()).Probe(ctx, r)
@@ -173,7 +174,7 @@ func expectOldMasterDown(master kit.Role, key string) kit.Check {
 // expectNewKeyBeside expects the present master of a key's slot to have a key in it that the slot didn't have before.
 func expectNewKeyBeside(key string) kit.Check {
 	const maxKeys = 1000
-	slot := lab.SlotOf(key)
+	slot := view.SlotOf(key)
 	read := func(ctx context.Context, r *kit.Run) ([]string, error) {
 		owner, err := expect.SlotOwner(ctx, r, slot)
 		if err != nil {

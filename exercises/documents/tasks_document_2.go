@@ -9,7 +9,7 @@ import (
 	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
+	"redislab/lab/view"
 )
 
 func tasks2() taskTable {
@@ -18,7 +18,7 @@ func tasks2() taskTable {
 
 // clusterDownTask: the master of hello answers CLUSTERDOWN.
 func clusterDownTask() []kit.Step {
-	master, shard := clusterkit.OwnerRole("hello-master", node1, lab.SlotOf("hello")), newLostShard()
+	master, shard := clusterkit.OwnerRole("hello-master", node1, view.SlotOf("hello")), newLostShard()
 	third := clusterkit.Role("third-master", node2, func(r *kit.Run, l clusterkit.Layout) []string {
 		return without(l.Masters(), master.In(r), shard.master.In(r))
 	})
@@ -70,7 +70,7 @@ func clusterDownFaults(id string, shard lostShard, third string) []fault {
 			breaks:  []kit.Cmd{kit.At(id, "cluster delslots 866")},
 			symptom: isDown,
 			clue:    clue{id, "cluster info", `^cluster_slots_assigned:16383`},
-			cure:    expect.ClusterInfo(id, "cluster_slots_assigned", fmt.Sprint(lab.SlotCount)),
+			cure:    expect.ClusterInfo(id, "cluster_slots_assigned", fmt.Sprint(view.SlotCount)),
 			repair:  []kit.Cmd{addSlot},
 			others:  []kit.Route{{Name: "fix", Commands: []kit.Cmd{program.Answering("yes", program.Fix(id))}}},
 			pitfalls: []kit.Pitfall{
@@ -134,7 +134,7 @@ func expectSixServeAllSlots() kit.Check {
 
 // servesAllSlots counts slots, since cluster_state is also ok on a node that doesn't require full coverage.
 func servesAllSlots(node string) kit.Check {
-	hasAllSlots := expect.ClusterInfo(node, "cluster_slots_ok", fmt.Sprint(lab.SlotCount))
+	hasAllSlots := expect.ClusterInfo(node, "cluster_slots_ok", fmt.Sprint(view.SlotCount))
 	return expect.Both(hasAllSlots, expect.ClusterInfo(node, "cluster_state", "ok"))
 }
 

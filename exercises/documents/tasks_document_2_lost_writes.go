@@ -12,6 +12,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // ordersKey is a counter in the one shard that the lab hasn't failed over.
@@ -27,7 +28,7 @@ const (
 
 // lostOrdersTask: the learner makes a failover lose writes that a program had got acknowledged.
 func lostOrdersTask() kit.Step {
-	master := clusterkit.OwnerRole("orders-master", node2, lab.SlotOf(ordersKey))
+	master := clusterkit.OwnerRole("orders-master", node2, view.SlotOf(ordersKey))
 	replica := clusterkit.ReplicaRole("orders-replica", node6, master)
 	bystander := clusterkit.OtherMasterRole("orders-bystander", node1, master)
 	id := master.String()
@@ -82,7 +83,7 @@ type orderCounter struct {
 
 func (c *orderCounter) add(ctx context.Context, r *kit.Run) error {
 	if c.target == "" {
-		owner, err := expect.SlotOwner(ctx, r, lab.SlotOf(ordersKey))
+		owner, err := expect.SlotOwner(ctx, r, view.SlotOf(ordersKey))
 		if err != nil || owner.Node == "" {
 			return err
 		}
@@ -149,7 +150,7 @@ func citeOrder(ctx context.Context, r *kit.Run, node string, reply int64) {
 }
 
 func expectOrdersLoserBack() kit.Check {
-	return clusterkit.AboutOwner(lab.SlotOf(ordersKey),
+	return clusterkit.AboutOwner(view.SlotOf(ordersKey),
 		"the old master is back, as a replica of the new one", "旧的主节点已经回来，成为新主节点的从节点",
 		func(ctx context.Context, r *kit.Run, owner string) (string, error) {
 			loser := ordersLoser.Or(r, "")

@@ -12,8 +12,8 @@ import (
 	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
 	"redislab/lab/message"
+	"redislab/lab/view"
 )
 
 func tasks3() taskTable {
@@ -149,7 +149,7 @@ func sampleLateWrite(ctx context.Context, r *kit.Run) lateWriteSample {
 // findTheSlotTask: the learner finds a key's master, and kills it. No text may name that node.
 func findTheSlotTask() kit.Step {
 	const key = "order"
-	slot := lab.SlotOf(key)
+	slot := view.SlotOf(key)
 	owner := taskRole("order-owner", node3, clusterkit.OwnerRole("", "", slot).Candidates)
 	other := taskRole("order-entry", node1, clusterkit.OtherMasterRole("", "", owner).Candidates)
 	at, via := owner.String(), other.String()
@@ -195,6 +195,6 @@ func expectValueOnOwner(key, want string) kit.Check {
 		}
 		return value, expect.ErrorIf(r, value != want, "not the right value", "值不对")
 	}
-	return clusterkit.AboutOwner(lab.SlotOf(key), key+" has its old value", key+" 的值与原来相同", judge).
+	return clusterkit.AboutOwner(view.SlotOf(key), key+" has its old value", key+" 的值与原来相同", judge).
 		In(expect.GossipWithin)
 }

@@ -12,6 +12,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/message"
+	"redislab/lab/view"
 )
 
 func tasks4() taskTable {
@@ -190,7 +191,7 @@ func holdElections(node, yesOrNo string) []kit.Cmd {
 }
 
 func unreadableKeyFaults() []fault {
-	slot := fmt.Sprint(lab.SlotOf(unreadableKey))
+	slot := fmt.Sprint(view.SlotOf(unreadableKey))
 	setSlot := func(node, state string) kit.Cmd { return kit.At(node, "cluster setslot "+slot+" "+state) }
 	holdBoth := slices.Concat(holdElections(node3, "yes"), holdElections(node5, "yes"))
 	allowBoth := slices.Concat(holdElections(node5, "no"), holdElections(node3, "no"))
@@ -205,7 +206,7 @@ func unreadableKeyFaults() []fault {
 			breaks:  []kit.Cmd{kit.At(node4, "cluster delslots "+slot)},
 			symptom: isDown(node4),
 			clue:    clue{node4, "get order", `not served`},
-			cure:    expectSlotAssigned(lab.SlotOf(unreadableKey)),
+			cure:    expectSlotAssigned(view.SlotOf(unreadableKey)),
 			repair:  []kit.Cmd{kit.At(node4, "cluster keyslot order"), kit.At(node4, "cluster addslots "+slot)},
 			others:  []kit.Route{{Name: "fix", Commands: []kit.Cmd{program.Answering("yes", program.Fix(node4))}}},
 			pitfalls: []kit.Pitfall{
@@ -221,7 +222,7 @@ func unreadableKeyFaults() []fault {
 			},
 			symptom: expect.NoKey(node4, unreadableKey),
 			clue:    clue{node1, "cluster nodes", `-<-`},
-			cure:    expectSlotClosed(lab.SlotOf(unreadableKey)),
+			cure:    expectSlotClosed(view.SlotOf(unreadableKey)),
 			repair:  []kit.Cmd{setSlot(node1, "node {id:node-1}"), setSlot(node4, "node {id:node-1}")},
 			others:  []kit.Route{{Name: "fix", Commands: []kit.Cmd{program.Fix(node1)}}},
 			pitfalls: []kit.Pitfall{
@@ -268,7 +269,7 @@ func expectSlotAssigned(slot int) kit.Check {
 }
 
 func needUnreadableKeyOnFourth(_ context.Context, _ *kit.Run, l clusterkit.Layout) error {
-	slot := lab.SlotOf(unreadableKey)
+	slot := view.SlotOf(unreadableKey)
 	if l.Owner(slot) == node4 {
 		return nil
 	}

@@ -6,7 +6,7 @@ import (
 	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
+	"redislab/lab/view"
 )
 
 func tasks5() taskTable {
@@ -18,7 +18,7 @@ func tasks5() taskTable {
 
 // arrangeTask: a tree leads around the cut, and min-slaves-to-write counts only the master's own replicas.
 func arrangeTask() kit.Step {
-	link := plannedCut{[]string{node1}, []string{node3}, lab.ReplicationLink}
+	link := plannedCut{[]string{node1}, []string{node3}, view.ReplicationLink}
 	detour, write := cli(node3, slaveOf(node2)), cli(node1, "set route detour")
 	require := func(count string) kit.Cmd { return cli(node1, "config set min-slaves-to-write "+count) }
 	return safeEnd{}.of(kit.Step{

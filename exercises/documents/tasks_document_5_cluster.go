@@ -10,13 +10,13 @@ import (
 	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // assembleTask: the learner finds a key's slot and its master, and moves that one slot.
 func assembleTask() kit.Step {
 	const key, value = "key:test:1", "order-4711"
-	slot := lab.SlotOf(key)
+	slot := view.SlotOf(key)
 	sourceRole := clusterkit.OwnerRole("move-source", node1, slot)
 	targetRole := clusterkit.OtherMasterRole("move-target", node2, sourceRole)
 	source, target := sourceRole.String(), targetRole.String()
@@ -59,7 +59,7 @@ func expectOnlySlotMoved(moved int) kit.Check {
 	otherSlots := func(l clusterkit.Layout) string {
 		var starts []string
 		last := ""
-		for slot := range lab.SlotCount {
+		for slot := range view.SlotCount {
 			owner := l.Owner(slot)
 			if slot != moved && owner != last {
 				starts, last = append(starts, fmt.Sprint(slot, ":", owner)), owner
@@ -87,8 +87,8 @@ func expectOnlySlotMoved(moved int) kit.Check {
 
 // operateTask: two of three masters are gone for good, so no election is possible.
 func operateTask() kit.Step {
-	hotSlot, lastSlot := lab.SlotOf("hot"), lab.SlotCount-1
-	survivor := clusterkit.OwnerRole("last-master", node5, lab.SlotOf("hello"))
+	hotSlot, lastSlot := view.SlotOf("hot"), view.SlotCount-1
+	survivor := clusterkit.OwnerRole("last-master", node5, view.SlotOf("hello"))
 	first := clusterkit.OwnerRole("first-lost", node6, hotSlot)
 	second := clusterkit.OwnerRole("second-lost", node4, lastSlot)
 	replicaOf := func(master kit.Role, usual string) kit.Role {
@@ -163,7 +163,7 @@ func expectShardTakenOver(slot int, replica kit.Role) kit.Check {
 func expectShardHasReplica(key string) kit.Check {
 	return clusterkit.AboutLayout("the master of "+key+" runs, and has a replica", key+" 的主节点在运行，且有从节点",
 		func(ctx context.Context, r *kit.Run, l clusterkit.Layout) (string, error) {
-			master := l.Owner(lab.SlotOf(key))
+			master := l.Owner(view.SlotOf(key))
 			if !l.Runs(master) {
 				return "", r.Errorf("its master is down", "它的主节点已宕机")
 			}

@@ -10,8 +10,8 @@ import (
 	"redislab/exercises/documents"
 	"redislab/exercises/internal/lessontest"
 	"redislab/exercises/kit"
-	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/view"
 	"redislab/node/testset"
 )
 
@@ -119,7 +119,7 @@ func TestProtectedGroupCanBeLeft(t *testing.T) {
 			l.enter()
 		}
 		master := l.Lab().MustNode("node-1")
-		for end := time.Now().Add(time.Minute); master.State() == lab.StateUp; l.Glance(t.Context()) {
+		for end := time.Now().Add(time.Minute); master.State() == view.StateUp; l.Glance(t.Context()) {
 			if time.Now().After(end) {
 				t.Fatal("the lab hasn't killed the master")
 			}

@@ -7,7 +7,8 @@ import (
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 	"redislab/node/event"
 )
 
@@ -17,7 +18,7 @@ func forcedFailoverLesson() kit.Exercise {
 	return clusterkit.WithLessonDefaults(kit.Exercise{
 		ID: "failures/forced", Items: []int{326},
 		After:    []string{"clusterwork/manual-failover"},
-		Needs:    []lab.Capability{lab.CanFault},
+		Needs:    []backend.Capability{backend.CanFault},
 		Topology: clusterkit.SixNodes,
 		Steps: []kit.Step{
 			{
@@ -48,7 +49,7 @@ const missingWriteCount = 100
 
 // cutThenWrite cuts the replication link of node-5 and then writes to its master.
 func cutThenWrite(ctx context.Context, r *kit.Run) error {
-	if err := r.Lab.Cut(node1, node5, lab.ReplicationLink); err != nil {
+	if err := r.Lab.Cut(node1, node5, view.ReplicationLink); err != nil {
 		return err
 	}
 	for range missingWriteCount {

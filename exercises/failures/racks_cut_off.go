@@ -5,6 +5,8 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 )
 
 // rackFailureLesson: a master is cut off together with its only replica. Then the learner gives it a replica in
@@ -14,20 +16,20 @@ func rackFailureLesson() kit.Exercise {
 	return clusterkit.WithLessonDefaults(kit.Exercise{
 		ID: "failures/racks", Items: []int{309, 310},
 		After: []string{"clusterwork/partition", "cluster/create"},
-		Needs: []lab.Capability{lab.CanFault},
+		Needs: []backend.Capability{backend.CanFault},
 		Topology: func() lab.Topology { // only the learner may move replicas
-			return clusterkit.SixNodes().With(lab.Directive{Name: clusterkit.AllowMigrationDirective, Value: "no"})
+			return clusterkit.SixNodes().With(backend.Directive{Name: clusterkit.AllowMigrationDirective, Value: "no"})
 		},
 		Steps: []kit.Step{
 			{
 				Name:     "together",
 				Answer:   clusterkit.AnswerWhoIsElected,
 				Commands: []kit.Cmd{kit.AtLab(cutRack)},
-				Look:     []kit.Cmd{kit.At(node2, "CLUSTER NODES"), kit.At(node5, "CLUSTER NODES"), kit.At(node2, "GET "+lab.KeyIn(clusterkit.FirstSlot2))},
+				Look:     []kit.Cmd{kit.At(node2, "CLUSTER NODES"), kit.At(node5, "CLUSTER NODES"), kit.At(node2, "GET "+view.KeyIn(clusterkit.FirstSlot2))},
 				Checks: []kit.Check{
-					expect.Considers(node2, node1, lab.HealthFail).In(clusterkit.ElectionTimeout).For(309),
+					expect.Considers(node2, node1, view.HealthFail).In(clusterkit.ElectionTimeout).For(309),
 					clusterkit.NobodyElected(node1).For(309),
-					expect.Fails(node2, "CLUSTERDOWN", "GET", lab.KeyIn(clusterkit.FirstSlot2)).For(309),
+					expect.Fails(node2, "CLUSTERDOWN", "GET", view.KeyIn(clusterkit.FirstSlot2)).For(309),
 				},
 			},
 			{

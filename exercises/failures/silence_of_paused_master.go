@@ -8,6 +8,8 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 	"redislab/node/event"
 )
 
@@ -16,7 +18,7 @@ func pausedMasterLesson() kit.Exercise {
 	return clusterkit.WithLessonDefaults(kit.Exercise{
 		ID: "failures/silence", Items: []int{201, 337},
 		After:    []string{"clusterwork/failover"},
-		Needs:    []lab.Capability{lab.CanPause},
+		Needs:    []backend.Capability{backend.CanPause},
 		Topology: clusterkit.SixNodes,
 		Short:    clusterkit.WithRestartTimeout,
 		Steps: []kit.Step{
@@ -28,14 +30,14 @@ func pausedMasterLesson() kit.Exercise {
 				Look:     []kit.Cmd{kit.At(node2, "CLUSTER NODES")},
 				Checks: []kit.Check{
 					expectWasPaused(),
-					expect.Both(clusterkit.NeverMarkedFailing(node1, event.ClusterFail), expect.Considers(node2, node1, lab.HealthOK)).For(201, 337),
+					expect.Both(clusterkit.NeverMarkedFailing(node1, event.ClusterFail), expect.Considers(node2, node1, view.HealthOK)).For(201, 337),
 				},
 			},
 			{
 				Name:     "too-long",
 				Commands: []kit.Cmd{kit.AtLab("pause " + node1)},
 				Look:     []kit.Cmd{kit.At(node2, "CLUSTER NODES")},
-				Checks:   []kit.Check{expect.Considers(node2, node1, lab.HealthFail).In(clusterkit.ElectionTimeout).For(201)},
+				Checks:   []kit.Check{expect.Considers(node2, node1, view.HealthFail).In(clusterkit.ElectionTimeout).For(201)},
 			},
 			{
 				Name:     "back",
@@ -44,7 +46,7 @@ func pausedMasterLesson() kit.Exercise {
 				Commands: []kit.Cmd{kit.AtLab("resume " + node1)},
 				Look:     []kit.Cmd{kit.At(node2, "CLUSTER INFO"), kit.At(node2, "CLUSTER NODES")},
 				Checks: []kit.Check{
-					expect.Considers(node2, node1, lab.HealthOK).In(clusterkit.ElectionTimeout).For(337),
+					expect.Considers(node2, node1, view.HealthOK).In(clusterkit.ElectionTimeout).For(337),
 					timeMarkedFailed().Check("it was marked as failed for twice the node timeout or longer", "它被标记为下线的时间不短于节点超时的两倍").For(337),
 					expect.ClusterInfo(node2, "cluster_state", "ok").In(clusterkit.ElectionTimeout).For(337),
 				},
@@ -73,9 +75,9 @@ func refailMasterIfNeeded(ctx context.Context, r *kit.Run) error {
 	}
 	return expect.Sequence(
 		kit.Lines(kit.AtLab("resume "+node1)),
-		expect.Await(expect.Considers(node2, node1, lab.HealthOK).In(clusterkit.ElectionTimeout)),
+		expect.Await(expect.Considers(node2, node1, view.HealthOK).In(clusterkit.ElectionTimeout)),
 		kit.Lines(kit.AtLab("pause "+node1)),
-		expect.Await(expect.Considers(node2, node1, lab.HealthFail).In(clusterkit.ElectionTimeout)),
+		expect.Await(expect.Considers(node2, node1, view.HealthFail).In(clusterkit.ElectionTimeout)),
 	)(ctx, r)
 }
 

@@ -11,6 +11,8 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 )
 
 // staleMapLesson: clients still reach a master that the other nodes have replaced.
@@ -18,7 +20,7 @@ func staleMapLesson() kit.Exercise {
 	return clusterkit.WithLessonDefaults(kit.Exercise{
 		ID: "failures/stale-map", Items: []int{333},
 		After:    []string{"clusterwork/partition", "cluster/client-map"},
-		Needs:    []lab.Capability{lab.CanFault},
+		Needs:    []backend.Capability{backend.CanFault},
 		Topology: clusterkit.SixNodes,
 		Steps: []kit.Step{
 			{
@@ -29,7 +31,7 @@ func staleMapLesson() kit.Exercise {
 				Checks: []kit.Check{
 					clusterkit.SlotTakenOver(clusterkit.FirstSlot1, node5),
 					expectReportsOwner(node2, node5).For(333), expectReportsOwner(node1, node1).For(333),
-					expect.Fails(node1, "CLUSTERDOWN", "GET", lab.KeyIn(clusterkit.FirstSlot1)).In(clusterkit.ElectionTimeout),
+					expect.Fails(node1, "CLUSTERDOWN", "GET", view.KeyIn(clusterkit.FirstSlot1)).In(clusterkit.ElectionTimeout),
 				},
 			},
 			{
@@ -38,7 +40,7 @@ func staleMapLesson() kit.Exercise {
 				Do:     writeFromTwoSeedNodes,
 				Checks: []kit.Check{
 					expectWriteResult(node1, "CLUSTERDOWN").For(333), expectWriteResult(node2, "OK").For(333),
-					expect.Get(node5, lab.KeyIn(clusterkit.FirstSlot1), "v"),
+					expect.Get(node5, view.KeyIn(clusterkit.FirstSlot1), "v"),
 				},
 			},
 			{
@@ -97,7 +99,7 @@ func writeFromTwoSeedNodes(ctx context.Context, r *kit.Run) error {
 			o.Addrs = []string{n.Addr()}
 			o.ClusterStateReloadInterval = time.Hour // if the write takes long, the client would get a new map from any node between two tries
 		})
-		answer, err := c.Set(ctx, lab.KeyIn(clusterkit.FirstSlot1), "v", 0).Result()
+		answer, err := c.Set(ctx, view.KeyIn(clusterkit.FirstSlot1), "v", 0).Result()
 		if err != nil {
 			answer = lab.ErrorKind(err)
 		}

@@ -6,6 +6,8 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 )
 
 // In a cluster with two masters: the replica of node-1, and the node that is added.
@@ -21,7 +23,7 @@ func twoMastersLesson() kit.Exercise {
 		ID: "failures/two-masters", Items: []int{197},
 		After: []string{"clusterwork/no-majority", "clusterwork/grow"},
 		Topology: func() lab.Topology {
-			return lab.Cluster(2, 1, lab.Directive{Name: clusterkit.NodeTimeoutDirective, Value: clusterkit.DefaultNodeTimeoutMs}).WithPorts(clusterkit.FirstPort)
+			return lab.Cluster(2, 1, backend.Directive{Name: clusterkit.NodeTimeoutDirective, Value: clusterkit.DefaultNodeTimeoutMs}).WithPorts(clusterkit.FirstPort)
 		},
 		Begin: clusterkit.StartUnjoined(thirdMaster),
 		Steps: []kit.Step{
@@ -31,8 +33,8 @@ func twoMastersLesson() kit.Exercise {
 				Commands: []kit.Cmd{kit.AtLab("kill " + node1)},
 				Look:     []kit.Cmd{kit.At(node2, "CLUSTER NODES"), kit.At(node2, "GET foo")},
 				Checks: []kit.Check{
-					expect.Considers(node2, node1, lab.HealthPFail).In(clusterkit.ElectionTimeout),
-					clusterkit.ElectionBlockedBy(node2, node1, lab.RuleNoMajority).For(197),
+					expect.Considers(node2, node1, view.HealthPFail).In(clusterkit.ElectionTimeout),
+					clusterkit.ElectionBlockedBy(node2, node1, view.RuleNoMajority).For(197),
 					clusterkit.NobodyElected(node1).For(197),
 					expect.Fails(node2, "CLUSTERDOWN", "GET", "foo").For(197),
 				},

@@ -11,13 +11,15 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 )
 
 // addressChallenge returns a challenge with one step, in a topology whose nodes get a new IP at every restart.
 func addressChallenge(name string, t lab.Topology, fault expect.Action, s kit.Step) kit.Exercise {
 	s.Name, s.Do = "cure", fault
 	return kit.Exercise{
-		ID: "incidents/" + name, Chapter: "incidents", Challenge: true, Needs: []lab.Capability{lab.CanChangeIP},
+		ID: "incidents/" + name, Chapter: "incidents", Challenge: true, Needs: []backend.Capability{backend.CanChangeIP},
 		Topology: func() lab.Topology { return t.With(lab.Set("ips", "changing")) }, Steps: []kit.Step{s},
 	}
 }
@@ -81,7 +83,7 @@ func expectNoBrokenLink(node string) kit.Check {
 // expectClusterReads expects the node that serves a key to have the value.
 func expectClusterReads(key, want string) kit.Check {
 	return expect.Is("the cluster serves its data", "集群能提供原有的数据", want, func(ctx context.Context, r *kit.Run) (string, error) {
-		owner, err := r.Lab.FindOwner(ctx, lab.SlotOf(key))
+		owner, err := r.Lab.FindOwner(ctx, view.SlotOf(key))
 		if err != nil {
 			return "", err
 		}
@@ -93,12 +95,12 @@ func expectClusterReads(key, want string) kit.Check {
 func mergedDeploymentsChallenge() kit.Exercise {
 	shop, carts := []string{"sentinel-1", "sentinel-2", "sentinel-3"}, []string{"cart-s1", "cart-s2", "cart-s3"}
 	topology := lab.Sentinel(3, 1)
-	topology.Nodes = append(topology.Nodes, lab.NodeSpec{ID: "cart-1"}, lab.NodeSpec{ID: "cart-2", Follows: "cart-1"})
+	topology.Nodes = append(topology.Nodes, backend.NodeSpec{ID: "cart-1"}, backend.NodeSpec{ID: "cart-2", Follows: "cart-1"})
 	var merged []expect.Action
 	var rename, reset []kit.Cmd
 	var checks []kit.Check
 	for i, id := range carts {
-		topology.Nodes = append(topology.Nodes, lab.NodeSpec{ID: id, Sentinel: true, Watches: []lab.Watch{{Name: lab.MyMaster, Master: "cart-1", Quorum: 2}}})
+		topology.Nodes = append(topology.Nodes, backend.NodeSpec{ID: id, Sentinel: true, Watches: []backend.Watch{{Name: lab.MyMaster, Master: "cart-1", Quorum: 2}}})
 		merged = append(merged, expect.Await(expectWatchesOnly(id, lab.MyMaster, slices.Concat(shop, carts, []string{"cart-1", "cart-2"}))))
 		rename = append(rename, kit.At(id, "SENTINEL REMOVE mymaster"), kit.At(id, "SENTINEL MONITOR carts {host:cart-1} {port:cart-1} 2"))
 		reset = append(reset, kit.At(shop[i], "SENTINEL RESET mymaster"))

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/proc"
 	"redislab/node/testset"
 )
@@ -35,7 +36,7 @@ func playOnRealRedisWithOwnIPs(t *testing.T, files ...string) {
 	}
 }
 
-func playFile(t *testing.T, file string, b lab.Backend) {
+func playFile(t *testing.T, file string, b backend.Backend) {
 	text, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)

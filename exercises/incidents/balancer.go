@@ -9,6 +9,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/view"
 )
 
@@ -35,7 +36,7 @@ func balancer() kit.Exercise {
 		Pitfalls: []kit.Pitfall{{Name: "more-checks", Commands: []kit.Cmd{kit.AtLab("endpoint delay=1m")}}},
 	}}
 	return kit.Exercise{
-		ID: "incidents/balancer", Chapter: "incidents", Challenge: true, Needs: []lab.Capability{lab.CanResolve}, Steps: steps,
+		ID: "incidents/balancer", Chapter: "incidents", Challenge: true, Needs: []backend.Capability{backend.CanResolve}, Steps: steps,
 		Topology: func() lab.Topology {
 			return lab.Sentinel(3, 2, lab.Set("down-after-milliseconds", "2000"), lab.Set("failover-timeout", "4000")).
 				With(lab.Set("endpoint", "any-master"), lab.Set("endpoint-delay", "15s")).
@@ -55,14 +56,14 @@ func recreatePod(ctx context.Context, r *kit.Run) {
 	for err := ctx.Err(); err == nil; err = r.Sleep(ctx, podDownTime) {
 		_ = n.Restart(ctx)
 		n.RepairDNS()
-		for role, tries := lab.Master, 0; role == lab.Master && tries < 30 && r.Sleep(ctx, time.Second) == nil; tries++ {
+		for role, tries := view.Master, 0; role == view.Master && tries < 30 && r.Sleep(ctx, time.Second) == nil; tries++ {
 			role, _ = n.Role(ctx)
 		}
 		_, _ = n.Stop(ctx), n.DropDNS()
 	}
 }
 
-func sendsToOldMaster(e lab.Event) bool {
+func sendsToOldMaster(e view.Event) bool {
 	targets := strings.Fields(e.Fields["targets"])
 	return e.Kind == lab.EventEndpoint && len(targets) > 1 && slices.Contains(targets, oldMaster)
 }

@@ -8,6 +8,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 // nameChallengeTimeout leaves time for TILT mode to end, and for a failover that needs a second election.
@@ -17,7 +18,7 @@ const nameChallengeTimeout = 45 * time.Second
 func nameChallenge(name, names string, fault expect.Action, s kit.Step) kit.Exercise {
 	s.Name, s.Do = "cure", fault
 	return kit.Exercise{
-		ID: "incidents/" + name, Chapter: "incidents", Challenge: true, Needs: []lab.Capability{lab.CanChangeIP, lab.CanResolve},
+		ID: "incidents/" + name, Chapter: "incidents", Challenge: true, Needs: []backend.Capability{backend.CanChangeIP, backend.CanResolve},
 		Topology: func() lab.Topology {
 			return lab.Sentinel(3, 2, lab.Set("names", names), lab.Set("down-after-milliseconds", "2000"), lab.Set("failover-timeout", "4000"))
 		},

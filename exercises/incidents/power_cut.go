@@ -5,13 +5,14 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 // powerCut: the append-only file ends in zeros.
 func powerCut() kit.Exercise {
 	const node, manifest = "node-1", "node-1/appendonlydir/appendonly.aof.manifest"
 	return kit.Exercise{
-		ID: "incidents/power-cut", Chapter: "incidents", Challenge: true, Needs: []lab.Capability{lab.CanPowerOff},
+		ID: "incidents/power-cut", Chapter: "incidents", Challenge: true, Needs: []backend.Capability{backend.CanPowerOff},
 		Topology: func() lab.Topology {
 			return lab.Single().With(lab.Set("appendonly", "yes"), lab.Set("save", `""`))
 		},

@@ -7,6 +7,8 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 	"redislab/node/event"
 )
 
@@ -14,9 +16,9 @@ import (
 // full sync outlasts the ten seconds in which sentinels learn of a replica.
 func rollingUpdate() kit.Exercise {
 	const timeout = 2 * time.Minute
-	aborted := func(e lab.Event) bool { return e.Fields["name"] == "-failover-abort-no-good-slave" }
+	aborted := func(e view.Event) bool { return e.Fields["name"] == "-failover-abort-no-good-slave" }
 	return kit.Exercise{
-		ID: "incidents/rolling-update", Chapter: "incidents", Challenge: true, Needs: []lab.Capability{lab.CanDataSet, lab.CanChangeIP},
+		ID: "incidents/rolling-update", Chapter: "incidents", Challenge: true, Needs: []backend.Capability{backend.CanDataSet, backend.CanChangeIP},
 		Topology: func() lab.Topology {
 			return lab.Sentinel(3, 1, lab.Set("down-after-milliseconds", "2000"), lab.Set("failover-timeout", "4000")).With(
 				lab.Set("ips", "changing"), lab.Set("dataset", "1gb"), lab.Set("bandwidth", "90mb"), lab.Set("appendonly", "yes"), lab.Set("save", `""`),

@@ -8,6 +8,8 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 )
 
 // syncLoop: the writes during a full sync overflow the replica's output buffer. The sizes are small, so that an attempt takes seconds.
@@ -15,7 +17,7 @@ func syncLoop() kit.Exercise {
 	const master, replica, limit = "node-1", "node-2", "client-output-buffer-limit"
 	const timeout = 30 * time.Second
 	return kit.Exercise{
-		ID: "incidents/sync-loop", Chapter: "incidents", Challenge: true, Needs: []lab.Capability{lab.CanDataSet},
+		ID: "incidents/sync-loop", Chapter: "incidents", Challenge: true, Needs: []backend.Capability{backend.CanDataSet},
 		Topology: func() lab.Topology {
 			return lab.OneToOne().With(lab.Set("dataset", "200mb"), lab.Set("bandwidth", "40mb"), lab.Set(limit, "replica 2mb 0 0"))
 		},
@@ -42,7 +44,7 @@ func expectStillWriting() kit.Check {
 	return expect.That("the program still writes", "程序仍在写入", func(_ context.Context, r *kit.Run) (string, error) {
 		rate := 0
 		for _, load := range r.Lab.Loads() {
-			if load.Kind == lab.LoadWrites {
+			if load.Kind == view.LoadWrites {
 				rate = load.PerSecond
 			}
 		}

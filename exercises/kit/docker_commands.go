@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // containerBackend is a backend whose nodes obey Docker's commands.
@@ -51,7 +52,7 @@ func (c Cmd) DockerCommands(ctx context.Context, l *lab.Lab) (commands []string)
 // startsLikeDocker reports whether a line that starts the node does no more and no less than Docker would.
 func (c Cmd) startsLikeDocker(n *lab.Node) bool {
 	mayGetNewAddress := n.Spec().Uses("ips") || n.Spec().Uses("orchestrator")
-	isRunning := n.State() == lab.StateUp || n.State() == lab.StatePaused
+	isRunning := n.State() == view.StateUp || n.State() == view.StatePaused
 	findsPortInUse := isRunning && lab.IsProgramLine(c.Line)
 	return !mayGetNewAddress && !findsPortInUse
 }

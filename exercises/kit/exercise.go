@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/node/version"
 )
 
@@ -35,7 +36,7 @@ type Exercise struct {
 	Short func(lab.Topology) lab.Topology
 	// Begin stores values that prose and steps need. It runs once, when the lab is ready.
 	Begin func(ctx context.Context, r *Run) error
-	Needs []lab.Capability // the lesson is skipped, with the reason, if the backend lacks one
+	Needs []backend.Capability // the lesson is skipped, with the reason, if the backend lacks one
 	// Since is the release that introduced what the lesson is about: version.Redis72, version.Redis74 | version.Valkey90, or OnlyValkey.
 	// Before is the release from which on the lesson is no longer true, or OnlyRedis. Our own nodes speak a version that fits. With a
 	// real server that doesn't, the lesson is skipped with the reason.

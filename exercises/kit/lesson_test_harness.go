@@ -16,7 +16,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/node/syserr"
 )
 
@@ -39,21 +39,21 @@ type Judge func(t *testing.T, ex Exercise, rep Report)
 
 // Test takes every exercise in Do mode on a backend, one subtest each. It skips mode Watch, which proves less and which
 // TestSim covers at little cost. A lesson that needs more than the backend has is skipped with the reason.
-func Test(t *testing.T, backend func(t testing.TB) lab.Backend, exs []Exercise) Answers {
+func Test(t *testing.T, backend func(t testing.TB) backend.Backend, exs []Exercise) Answers {
 	return TestAtMost(t, maxParallelLessons, backend, exs)
 }
 
 // TestAtMost is like Test, but takes at most n lessons at a time, for a backend whose nodes cost more than processes do.
-func TestAtMost(t *testing.T, n int, backend func(t testing.TB) lab.Backend, exs []Exercise) Answers {
+func TestAtMost(t *testing.T, n int, backend func(t testing.TB) backend.Backend, exs []Exercise) Answers {
 	return Judge(nil).testAtMost(t, n, backend, exs)
 }
 
 // Test is like the function Test, and also judges each report.
-func (j Judge) Test(t *testing.T, backend func(t testing.TB) lab.Backend, exs []Exercise) Answers {
+func (j Judge) Test(t *testing.T, backend func(t testing.TB) backend.Backend, exs []Exercise) Answers {
 	return j.testAtMost(t, maxParallelLessons, backend, exs)
 }
 
-func (j Judge) testAtMost(t *testing.T, n int, backend func(t testing.TB) lab.Backend, exs []Exercise) Answers {
+func (j Judge) testAtMost(t *testing.T, n int, backend func(t testing.TB) backend.Backend, exs []Exercise) Answers {
 	all := Answers{}
 	var mu sync.Mutex
 	atOnce := make(chan struct{}, n)
@@ -80,7 +80,7 @@ func (j Judge) testAtMost(t *testing.T, n int, backend func(t testing.TB) lab.Ba
 
 // TestSim is like Test but runs in a testing/synctest bubble, where lessons that wait take milliseconds. The backend must
 // stay in the bubble (no real sockets). It covers both modes; with -short only mode Do, which proves more.
-func TestSim(t *testing.T, backend func(t testing.TB) lab.Backend, exs []Exercise) Answers {
+func TestSim(t *testing.T, backend func(t testing.TB) backend.Backend, exs []Exercise) Answers {
 	if testing.Short() {
 		return TestSimIn(t, backend, exs, Do)
 	}
@@ -88,12 +88,12 @@ func TestSim(t *testing.T, backend func(t testing.TB) lab.Backend, exs []Exercis
 }
 
 // TestSimIn is like TestSim for the given modes.
-func TestSimIn(t *testing.T, backend func(t testing.TB) lab.Backend, exs []Exercise, modes ...Mode) Answers {
+func TestSimIn(t *testing.T, backend func(t testing.TB) backend.Backend, exs []Exercise, modes ...Mode) Answers {
 	return Judge(nil).TestSimIn(t, backend, exs, modes...)
 }
 
 // TestSimIn is like the function TestSimIn, and also judges each report.
-func (j Judge) TestSimIn(t *testing.T, backend func(t testing.TB) lab.Backend, exs []Exercise, modes ...Mode) Answers {
+func (j Judge) TestSimIn(t *testing.T, backend func(t testing.TB) backend.Backend, exs []Exercise, modes ...Mode) Answers {
 	all := Answers{}
 	for _, ex := range exs {
 		for _, m := range modes {
@@ -112,7 +112,7 @@ func (j Judge) TestSimIn(t *testing.T, backend func(t testing.TB) lab.Backend, e
 
 // AnswerAfter starts the exercise's lab, calls do instead of taking the step, and returns the answer to the step's question. So a test can
 // make the lab behave in another way than in the lesson. If nothing that the lab has shown answers the question, err says why.
-func AnswerAfter(t testing.TB, ex Exercise, b lab.Backend, step string, do func(context.Context, *Run) error) (key string, err error) {
+func AnswerAfter(t testing.TB, ex Exercise, b backend.Backend, step string, do func(context.Context, *Run) error) (key string, err error) {
 	t.Helper()
 	i := slices.IndexFunc(ex.Steps, func(s Step) bool { return s.Name == step })
 	if i < 0 || ex.Steps[i].Answer == nil {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // openCommands returns the step's commands. In a step with needs, it returns only those that end a running node or
@@ -21,7 +22,7 @@ func (r *Runner) openCommands(run *Run) []Cmd {
 			if n == nil {
 				return false
 			}
-			if n.State() == lab.StateUp {
+			if n.State() == view.StateUp {
 				return ends
 			}
 			return starts
@@ -45,7 +46,7 @@ func (r *Run) firstPendingLabCommand(lines []Cmd) string {
 			continue
 		}
 		for _, name := range append(args, "") {
-			if !slices.ContainsFunc(events, func(e lab.Event) bool {
+			if !slices.ContainsFunc(events, func(e view.Event) bool {
 				return e.Seq > s.lastEventSeq && slices.Contains(spec.Events, e.Kind) &&
 					(e.Node == name || e.Node == "" || r.Lab.Node(name) == nil) // events on links have no node, and "master" can be any node
 			}) {

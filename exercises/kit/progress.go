@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // ProgressKind says what a Progress reports.
@@ -59,7 +59,7 @@ type Result struct {
 	Took          time.Duration // of the lab's clock
 	Trace         Trace         `json:"-"`
 	Stopped       bool          `json:",omitempty"` // the context ended before the check held or gave up
-	Overload      lab.Overload  `json:"-"`          // until then, for a check that does not hold
+	Overload      view.Overload `json:"-"`          // until then, for a check that does not hold
 }
 
 // SeenIn returns Seen in a language.

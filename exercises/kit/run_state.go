@@ -11,6 +11,7 @@ import (
 
 	"redislab/exercises/kit/wire"
 	"redislab/lab"
+	"redislab/lab/backend"
 	labclock "redislab/lab/clock"
 	"redislab/node/resp"
 )
@@ -21,7 +22,7 @@ type Run struct {
 	Lang   Lang
 	Values Values
 
-	backend          lab.Backend
+	backend          backend.Backend
 	onProgress       func(Progress)
 	waitBeforeTyping func(context.Context, Cmd) error // waits before a line is typed
 	ctx              context.Context                  // ends when the lesson is left; background work uses it

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 // Mode says who acts in an exercise.
@@ -31,7 +32,7 @@ func (m Mode) Next() Mode { return Modes()[(slices.Index(Modes(), m)+1)%len(Mode
 type SkipError struct {
 	Exercise string
 	Backend  string
-	Missing  []lab.Capability
+	Missing  []backend.Capability
 	Version  error // why the server's version is wrong; nil if only capabilities are missing
 }
 
@@ -52,7 +53,7 @@ const unsolvedWatchTime = 100 * time.Millisecond
 // called at any time.
 type Runner struct {
 	exercise        Exercise
-	backend         lab.Backend
+	backend         backend.Backend
 	mode            Mode
 	lang            Lang
 	adjustTopology  func(lab.Topology) lab.Topology
@@ -81,7 +82,7 @@ func WithPorts(base int) Option {
 }
 
 // New returns a runner. Its Start method starts the lab on b, and the runner closes that lab in Close.
-func New(ex Exercise, b lab.Backend, mode Mode, l Lang, opts ...Option) *Runner {
+func New(ex Exercise, b backend.Backend, mode Mode, l Lang, opts ...Option) *Runner {
 	r := &Runner{exercise: ex, backend: b, mode: mode, lang: l, stepIndex: ex.FromStep, guessesByStep: map[int]int{}}
 	for _, o := range opts {
 		o(r)
@@ -125,7 +126,7 @@ func (r *Runner) notifyProgress(p Progress) {
 }
 
 // Missing lists the capabilities that the exercise needs and the backend lacks.
-func Missing(ex Exercise, b lab.Backend) []lab.Capability {
+func Missing(ex Exercise, b backend.Backend) []backend.Capability {
 	return b.Capabilities().Missing(ex.Needs...)
 }
 

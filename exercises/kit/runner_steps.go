@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"redislab/lab"
 	"redislab/lab/clock"
 	"redislab/lab/say"
+	"redislab/lab/view"
 )
 
 // RunDo enters the current step: it runs the lab's part and stores the baselines that the checks compare with.
@@ -267,7 +267,7 @@ type Report struct {
 	Steps    []StepReport
 	Measures []Measure
 	Took     time.Duration // real time, not the lab's
-	Overload lab.Overload  `json:"-"` // since the lab was ready; an error of the start has its own note
+	Overload view.Overload `json:"-"` // since the lab was ready; an error of the start has its own note
 }
 
 // ErrUnsolved is wrapped when the checks of a step hold before it is solved, and so prove nothing.

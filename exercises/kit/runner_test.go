@@ -10,7 +10,9 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
+	"redislab/lab/view"
 )
 
 func alwaysHolds(context.Context, *kit.Run) (string, error) { return "fine", nil }
@@ -221,10 +223,10 @@ func TestAnUnknownAnswerIsAnError(t *testing.T) {
 
 func TestMissingCapabilitySkips(t *testing.T) {
 	ex := lessonWithSteps(writeStep("a", "1"))
-	ex.Needs = []lab.Capability{lab.CanRealRedis}
+	ex.Needs = []backend.Capability{backend.CanRealRedis}
 	runSimulated(t, ex, kit.Watch, func(_ *kit.Runner, _ kit.Report, err error) {
 		var skip *kit.SkipError
-		if !errors.As(err, &skip) || skip.Missing[0] != lab.CanRealRedis {
+		if !errors.As(err, &skip) || skip.Missing[0] != backend.CanRealRedis {
 			t.Errorf("error %v, want a SkipError", err)
 		}
 	})
@@ -245,8 +247,8 @@ func TestCancelEndsAWaitingCheck(t *testing.T) {
 		if err == nil || time.Since(from) > 2*time.Minute {
 			t.Errorf("after %v: error %v; want an error, time.Since(from) at most 2*time.Minute", time.Since(from), err)
 		}
-		if st := r.Lab().Node("node-1").State(); st != lab.StateKilled {
-			t.Errorf("after RunAll the node is %s, want %v", st, lab.StateKilled)
+		if st := r.Lab().Node("node-1").State(); st != view.StateKilled {
+			t.Errorf("after RunAll the node is %s, want %v", st, view.StateKilled)
 		}
 	})
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/say"
 	"redislab/node/version"
 )
@@ -25,7 +26,7 @@ func (ex Exercise) supportsVersion(v version.Version) bool {
 
 // versionFor returns the version in which a backend's nodes take the lesson. Our own nodes, unless they are limited already, change to a
 // version that the lesson is about.
-func (ex Exercise) versionFor(c lab.Capabilities) version.Version {
+func (ex Exercise) versionFor(c backend.Capabilities) version.Version {
 	if c.RealRedis || c.Version != version.All || ex.supportsVersion(version.All.Like()) {
 		return c.Version
 	}
@@ -36,7 +37,7 @@ func (ex Exercise) versionFor(c lab.Capabilities) version.Version {
 }
 
 // withVersion returns the topology with that version for the nodes that name none.
-func (ex Exercise) withVersion(t lab.Topology, c lab.Capabilities) lab.Topology {
+func (ex Exercise) withVersion(t lab.Topology, c backend.Capabilities) lab.Topology {
 	v := ex.versionFor(c)
 	for _, s := range t.Nodes {
 		if _, named := s.Speaks(); !named && v != c.Version {
@@ -48,11 +49,11 @@ func (ex Exercise) withVersion(t lab.Topology, c lab.Capabilities) lab.Topology 
 
 // needsRealVersion reports whether the lesson is about something that only real servers of some versions have.
 func (ex Exercise) needsRealVersion() bool {
-	return ex.Since != version.All && slices.Contains(ex.Needs, lab.CanRealRedis)
+	return ex.Since != version.All && slices.Contains(ex.Needs, backend.CanRealRedis)
 }
 
 // WrongVersion returns why a backend's server is not one for the lesson, or nil. Use [say.In] to show the reason in Chinese.
-func WrongVersion(ex Exercise, c lab.Capabilities) error {
+func WrongVersion(ex Exercise, c backend.Capabilities) error {
 	server, lacksReal := c.ServerName(), ex.needsRealVersion() && !c.RealRedis
 	if lacksReal {
 		server = T("the lab's own node", "实验环境自带的节点")

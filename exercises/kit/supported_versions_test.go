@@ -8,6 +8,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/say"
 	"redislab/node/version"
 )
@@ -32,13 +33,13 @@ func TestWrongVersion(t *testing.T) {
 			t.Errorf("the words are %q, want %q", got, c.words)
 		}
 		for i, v := range servers {
-			if err := kit.WrongVersion(ex, lab.Capabilities{RealRedis: true, Version: v}); (err == nil) != (c.fit[i] == 'y') {
+			if err := kit.WrongVersion(ex, backend.Capabilities{RealRedis: true, Version: v}); (err == nil) != (c.fit[i] == 'y') {
 				t.Errorf("a lesson for %q on %s: %v, want an error only if the version doesn't fit", c.words, v, err)
 			}
 		}
 	}
 	mixed := kit.Exercise{Topology: func() lab.Topology { return lab.OneToOne().WithNode("node-2", lab.Speaks("7.4")) }}
-	if err := kit.WrongVersion(mixed, lab.Capabilities{RealRedis: true, Version: version.Redis70}); !errors.Is(err, lab.ErrUnsupported) {
+	if err := kit.WrongVersion(mixed, backend.Capabilities{RealRedis: true, Version: version.Redis70}); !errors.Is(err, lab.ErrUnsupported) {
 		t.Errorf("a topology with another version: %v, want %v", err, lab.ErrUnsupported)
 	}
 }

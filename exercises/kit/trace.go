@@ -11,6 +11,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/say"
+	"redislab/lab/view"
 	"redislab/node/resp"
 )
 
@@ -164,13 +165,13 @@ func (r *Run) In(text Text) string {
 }
 
 // Events returns the lab's events, and notes that in the Trace of the running check.
-func (r *Run) Events() []lab.Event {
+func (r *Run) Events() []view.Event {
 	r.tracer.Load().addSource(FromEvents)
 	return r.Lab.Events()
 }
 
 // View returns the lab's view, and notes that in the Trace of the running check.
-func (r *Run) View(ctx context.Context) lab.View {
+func (r *Run) View(ctx context.Context) view.View {
 	r.tracer.Load().addSource(FromView)
 	return r.Lab.View(ctx)
 }

@@ -6,12 +6,12 @@ import (
 	"testing/synctest"
 	"time"
 
-	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 // TestPitfalls applies the pitfalls of all steps: at least one check must still fail after each, and after a fatal one the lab must report
 // that the step is lost. It runs in a testing/synctest bubble, like TestSim.
-func TestPitfalls(t *testing.T, backend func(t testing.TB) lab.Backend, exs []Exercise) {
+func TestPitfalls(t *testing.T, backend func(t testing.TB) backend.Backend, exs []Exercise) {
 	for _, ex := range exs {
 		for at, step := range ex.Steps {
 			for _, p := range step.Pitfalls {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // Trouble says why the current step cannot succeed as planned: someone did more than it asks for, or did it in another order.
@@ -20,7 +21,7 @@ type Trouble struct {
 // Change is a node in a state that the step does not expect.
 type Change struct {
 	Node  string
-	State lab.NodeState
+	State view.NodeState
 }
 
 // None reports whether there is no trouble.
@@ -30,20 +31,20 @@ func (t Trouble) None() bool {
 
 // expectedLabState is the state of the lab that the current step builds on.
 type expectedLabState struct {
-	nodeStates       map[string]lab.NodeState
-	faults           []lab.Fault
+	nodeStates       map[string]view.NodeState
+	faults           []view.Fault
 	lastEventSeq     uint64 // the last event before the stage
 	isLearnersTurn   bool   // the lab has done its part, and the learner or the solution acts
 	expectedLabWords []string
 }
 
 // alwaysWrongState marks a node whose state is wrong whatever it is.
-const alwaysWrongState lab.NodeState = ""
+const alwaysWrongState view.NodeState = ""
 
 // setBaseline records the lab's current state as the one that the lesson expects. acting means that the learner or the solution acts
 // next; lines are the commands that the step asks for.
 func (r *Run) setBaseline(acting bool, lines []Cmd) {
-	s := &expectedLabState{nodeStates: map[string]lab.NodeState{}, faults: r.Lab.Faults(), isLearnersTurn: acting, expectedLabWords: r.expectedLabWords(lines)}
+	s := &expectedLabState{nodeStates: map[string]view.NodeState{}, faults: r.Lab.Faults(), isLearnersTurn: acting, expectedLabWords: r.expectedLabWords(lines)}
 	for _, n := range r.Lab.Nodes() {
 		s.nodeStates[n.ID()] = n.State()
 	}

@@ -11,12 +11,13 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/view"
 )
 
 // In this lesson the learner must kill one node and must not kill another.
 func TestTroubleListsUnexpectedChanges(t *testing.T) {
 	kill := kit.Step{Name: "kill", Commands: []kit.Cmd{kit.AtLab("kill node-2")}, Checks: []kit.Check{{Name: kit.T("c", "c"), Probe: alwaysHolds,
-		Lost: func(r *kit.Run) bool { return r.Lab.MustNode("node-1").State() == lab.StateKilled }}}}
+		Lost: func(r *kit.Run) bool { return r.Lab.MustNode("node-1").State() == view.StateKilled }}}}
 	ex := lessonWithSteps(writeStep("a", "1"), kill, writeStep("b", "2"))
 	ex.Topology = func() lab.Topology { return lab.OneToMany(2) }
 	for _, c := range []struct {
@@ -71,7 +72,7 @@ func TestTroubleListsUnexpectedChanges(t *testing.T) {
 // A node that the step ends with SHUTDOWN is no trouble. Otherwise the next step would restart for ever.
 func TestRequestedShutdownIsExpected(t *testing.T) {
 	end := kit.Step{Name: "end", Commands: []kit.Cmd{kit.At("node-2", "SHUTDOWN NOSAVE")}, Checks: []kit.Check{{Name: kit.T("c", "c"), Probe: func(_ context.Context, r *kit.Run) (string, error) {
-		if r.Lab.MustNode("node-2").State() == lab.StateUp {
+		if r.Lab.MustNode("node-2").State() == view.StateUp {
 			return "", errors.New("it is up")
 		}
 		return "", nil

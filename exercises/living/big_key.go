@@ -10,7 +10,7 @@ import (
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
+	"redislab/lab/view"
 )
 
 const (
@@ -19,7 +19,7 @@ const (
 )
 
 // cartKey returns the name of a hash on node-2 that has grown without a limit.
-func cartKey() string { return lab.KeyIn(clusterkit.FirstSlot2) + ":cart" }
+func cartKey() string { return view.KeyIn(clusterkit.FirstSlot2) + ":cart" }
 
 // bigKeyLesson: one key is as large as thousands of others.
 func bigKeyLesson() kit.Exercise {
@@ -171,7 +171,7 @@ func expectPartsAreSpread() kit.Check {
 				return "", err
 			}
 			for _, o := range v.SlotMap() {
-				if slot := lab.SlotOf(cartPartKey(i)); o.First <= slot && slot <= o.Last {
+				if slot := view.SlotOf(cartPartKey(i)); o.First <= slot && slot <= o.Last {
 					each[o.Node] += int(n)
 				}
 			}

@@ -11,6 +11,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // Many keys with the same hash tag are in one slot.
@@ -28,7 +29,7 @@ func hotSlotLesson() kit.Exercise {
 		After:    []string{"living/skew"},
 		Topology: clusterkit.SixNodes,
 		Begin: func(_ context.Context, r *kit.Run) error {
-			hotTagVal.Set(r, lab.KeyIn(hotSlotNumber))
+			hotTagVal.Set(r, view.KeyIn(hotSlotNumber))
 			return nil
 		},
 		Steps: []kit.Step{
@@ -107,5 +108,5 @@ func answerWhoHasTheLoad(ctx context.Context, r *kit.Run) (string, error) {
 
 // moveColdSlots moves half of node-1's original slots, except 100 with the hot one among them, which the learner moves.
 func moveColdSlots(to string) expect.Action {
-	return clusterkit.MoveInBulk(lab.Move{To: to, Slots: []lab.Slots{{First: 0, Last: 1999}, {First: 2100, Last: 2729}}})
+	return clusterkit.MoveInBulk(lab.Move{To: to, Slots: []view.Slots{{First: 0, Last: 1999}, {First: 2100, Last: 2729}}})
 }

@@ -10,7 +10,8 @@ import (
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
+	"redislab/lab/clock"
+	"redislab/lab/view"
 )
 
 const (
@@ -19,7 +20,7 @@ const (
 	hotReadCount = 300
 )
 
-func hotPriceKey() string { return lab.KeyIn(clusterkit.FirstSlot1) + ":price" }
+func hotPriceKey() string { return view.KeyIn(clusterkit.FirstSlot1) + ":price" }
 
 // localCacheLesson: a program keeps a hot value for half a second, and so asks its master less often.
 func localCacheLesson() kit.Exercise {
@@ -45,7 +46,7 @@ func localCacheLesson() kit.Exercise {
 				Do:       startPriceReaders,
 				Commands: []kit.Cmd{kit.At(node1, "SET "+hotPriceKey()+" 12")},
 				Checks:   []kit.Check{expect.Get(node1, hotPriceKey(), "12"), expectSeesNewPrice().For(323)},
-				Pitfalls: []kit.Pitfall{{Name: "other-key", Commands: []kit.Cmd{kit.At(node1, "SET "+lab.KeyIn(clusterkit.FirstSlot1)+":prices 12")}}},
+				Pitfalls: []kit.Pitfall{{Name: "other-key", Commands: []kit.Cmd{kit.At(node1, "SET "+view.KeyIn(clusterkit.FirstSlot1)+":prices 12")}}},
 			},
 		},
 	})
@@ -54,7 +55,7 @@ func localCacheLesson() kit.Exercise {
 // cachedReader reads a key and keeps the value for some time.
 type cachedReader struct {
 	client redis.Cmdable
-	clock  lab.Clock
+	clock  clock.Clock
 	ttl    time.Duration
 
 	value     string

@@ -10,7 +10,7 @@ import (
 	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/version"
 )
 
@@ -20,7 +20,7 @@ const (
 )
 
 // hashKeyIn returns the name of a hash that exists on each master with the same content.
-func hashKeyIn(firstSlot int) string { return lab.KeyIn(firstSlot) + ":user" }
+func hashKeyIn(firstSlot int) string { return view.KeyIn(firstSlot) + ":user" }
 
 // configDriftLesson: the same data takes more memory on one master, because somebody changed a setting there.
 func configDriftLesson() kit.Exercise {

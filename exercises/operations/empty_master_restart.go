@@ -6,6 +6,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 // emptyMasterLesson: a master without persistence restarts empty, and its replicas then delete their data
@@ -15,8 +16,8 @@ func emptyMasterLesson() kit.Exercise {
 		ID: "operations/empty-master", Chapter: chapterID, Items: []int{250},
 		After: []string{"replication/backup", "operations/manual-failover"},
 		Topology: func() lab.Topology {
-			return lab.OneToMany(2).WithNode(node1, lab.Directive{Name: "save", Value: `""`}).
-				WithNode(node2, lab.Directive{Name: "appendonly", Value: "yes"})
+			return lab.OneToMany(2).WithNode(node1, backend.Directive{Name: "save", Value: `""`}).
+				WithNode(node2, backend.Directive{Name: "appendonly", Value: "yes"})
 		},
 		Steps: []kit.Step{
 			{

@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/node/version"
 )
 
@@ -26,9 +27,9 @@ func handshakeLesson() kit.Exercise {
 		After: []string{"replication/first-sync", "replication/passwords"},
 		Topology: func() lab.Topology {
 			t := replkit.With(standaloneMasters(node1, node2, passwordMaster, authReplica), replkit.SlowLogAll(), replkit.NoReplPings())
-			t = t.With(lab.Directive{Name: "repl-diskless-sync", Value: "no"})
-			return t.WithNode(passwordMaster, lab.Directive{Name: "requirepass", Value: "secret"}).
-				WithNode(authReplica, lab.Directive{Name: "masterauth", Value: "secret"})
+			t = t.With(backend.Directive{Name: "repl-diskless-sync", Value: "no"})
+			return t.WithNode(passwordMaster, backend.Directive{Name: "requirepass", Value: "secret"}).
+				WithNode(authReplica, backend.Directive{Name: "masterauth", Value: "secret"})
 		},
 		Steps: []kit.Step{
 			{

@@ -7,6 +7,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 // lagAlertBytes is the lag, in bytes, above which the lesson's alert rule fires.
@@ -16,7 +17,7 @@ const lagAlertBytes = 10_000
 func healthLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "operations/health", Chapter: chapterID, Items: []int{263, 264, 265, 266},
-		After: []string{"replication/offsets", "replication/backlog"}, Needs: []lab.Capability{lab.CanFault},
+		After: []string{"replication/offsets", "replication/backlog"}, Needs: []backend.Capability{backend.CanFault},
 		Topology: func() lab.Topology {
 			return replkit.With(replkit.WithMasters(lab.OneToOne(), node3), replkit.EnableDebug(), replkit.NoReplPings()) // so that the master keeps the replica while the link is cut
 		},

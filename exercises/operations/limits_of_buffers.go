@@ -8,6 +8,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/say"
 	"redislab/node/version"
 )
@@ -25,8 +26,8 @@ func bufferLimitsLesson() kit.Exercise {
 		Since: version.Redis70,
 		After: []string{"replication/full-sync", "replication/backlog-size"},
 		Topology: func() lab.Topology {
-			return replkit.With(standaloneMasters(node1, node2), replkit.NoReplPings()).With(lab.Directive{Name: "repl-backlog-size", Value: "16kb"}).
-				WithNode(node1, lab.Directive{Name: "client-output-buffer-limit", Value: "replica 64kb 32kb 60"})
+			return replkit.With(standaloneMasters(node1, node2), replkit.NoReplPings()).With(backend.Directive{Name: "repl-backlog-size", Value: "16kb"}).
+				WithNode(node1, backend.Directive{Name: "client-output-buffer-limit", Value: "replica 64kb 32kb 60"})
 		},
 		Steps: []kit.Step{
 			{

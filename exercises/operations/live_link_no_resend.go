@@ -8,6 +8,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/node/version"
 )
 
@@ -28,7 +29,7 @@ func noResendLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "operations/live-link", Chapter: chapterID, Items: []int{208},
 		Since: version.Redis70,
-		After: []string{"operations/handshake", "replication/resume"}, Needs: []lab.Capability{lab.CanFault},
+		After: []string{"operations/handshake", "replication/resume"}, Needs: []backend.Capability{backend.CanFault},
 		Topology: func() lab.Topology { return replkit.With(lab.OneToOne(), replkit.NoReplPings()) },
 		Steps: []kit.Step{
 			{

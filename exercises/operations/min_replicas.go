@@ -5,13 +5,14 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 // minReplicasLesson: a master refuses writes if too few replicas keep up.
 func minReplicasLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "operations/min-replicas", Chapter: chapterID, Items: []int{209, 275, 276},
-		After: []string{"operations/handshake"}, Needs: []lab.Capability{lab.CanPause},
+		After: []string{"operations/handshake"}, Needs: []backend.Capability{backend.CanPause},
 		Topology: func() lab.Topology { return replkit.With(lab.OneToOne(), replkit.NoReplPings()) }, // so that the master keeps a paused replica
 		Steps: []kit.Step{
 			{

@@ -10,6 +10,8 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 )
 
 // linkDelay is the delay of the link to the replica, and rounds is how often each measurement is repeated.
@@ -23,7 +25,7 @@ const currentDelayVal kit.Key[time.Duration] = "distance"
 
 func delayLink(r *kit.Run, d time.Duration) error {
 	currentDelayVal.Set(r, d)
-	return r.Lab.Delay(node1, node2, d, lab.ReplicationLink)
+	return r.Lab.Delay(node1, node2, d, view.ReplicationLink)
 }
 
 func freshReadCountVal(way string) kit.Key[int] { return kit.Key[int]("current:" + way) }
@@ -32,7 +34,7 @@ func freshReadCountVal(way string) kit.Key[int] { return kit.Key[int]("current:"
 func staleReadsLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "operations/stale-reads", Chapter: chapterID, Items: []int{210, 211},
-		After: []string{"replication/reads"}, Needs: []lab.Capability{lab.CanDelay},
+		After: []string{"replication/reads"}, Needs: []backend.Capability{backend.CanDelay},
 		Topology: func() lab.Topology { return lab.OneToOne() },
 		Steps: []kit.Step{
 			{

@@ -12,6 +12,8 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 	"redislab/node/version"
 )
 
@@ -41,7 +43,7 @@ func syncCostLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "operations/sync-cost", Chapter: chapterID, Items: []int{268, 269, 270, 274},
 		Since: version.Redis70,
-		After: []string{"replication/full-sync"}, Needs: []lab.Capability{lab.CanDelay},
+		After: []string{"replication/full-sync"}, Needs: []backend.Capability{backend.CanDelay},
 		Topology: func() lab.Topology {
 			return replkit.With(standaloneMasters(node1, node2), replkit.NoReplPings(), replkit.NoAutoSave())
 		},
@@ -165,7 +167,7 @@ func measureFullSyncStages(ctx context.Context, r *kit.Run) error {
 		delay time.Duration
 	}{{"5000 keys", 0, 0}, {"30000 keys", 30_000, 0}, {"30000 keys, 150 ms away", 0, slowLinkDelay}} {
 		if round.delay > 0 {
-			if err := r.Lab.Delay(node1, node2, round.delay, lab.ReplicationLink); err != nil {
+			if err := r.Lab.Delay(node1, node2, round.delay, view.ReplicationLink); err != nil {
 				return err
 			}
 		}

@@ -4,15 +4,16 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 // replicationTimeoutsLesson: when nodes give up a silent link, and when they do so by mistake.
 func replicationTimeoutsLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "operations/timeouts", Chapter: chapterID, Items: []int{267, 272},
-		After: []string{"operations/live-link"}, Needs: []lab.Capability{lab.CanPause},
+		After: []string{"operations/live-link"}, Needs: []backend.Capability{backend.CanPause},
 		Topology: func() lab.Topology {
-			return lab.OneToOne().WithNode(node1, lab.Directive{Name: "repl-ping-replica-period", Value: "1"})
+			return lab.OneToOne().WithNode(node1, backend.Directive{Name: "repl-ping-replica-period", Value: "1"})
 		},
 		Steps: []kit.Step{
 			{

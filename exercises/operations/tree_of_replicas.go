@@ -9,6 +9,8 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 	"redislab/node/version"
 )
 
@@ -26,7 +28,7 @@ func replicaTreeLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "operations/tree", Chapter: chapterID, Items: []int{252, 253, 254},
 		Since: version.Redis70,
-		After: []string{"replication/costs"}, Needs: []lab.Capability{lab.CanDelay},
+		After: []string{"replication/costs"}, Needs: []backend.Capability{backend.CanDelay},
 		Topology: func() lab.Topology { return replkit.With(lab.OneToMany(3), replkit.NoReplPings()) },
 		Steps: []kit.Step{
 			{
@@ -95,7 +97,7 @@ func expectCopiesSent(key kit.Key[int64], times int64) kit.Check {
 func measureLagByDepth(ctx context.Context, r *kit.Run) error {
 	chain := []string{node1, node2, node3, node4}
 	for i, id := range chain[1:] {
-		if err := r.Lab.Delay(chain[i], id, treeLinkDelay, lab.ReplicationLink); err != nil {
+		if err := r.Lab.Delay(chain[i], id, treeLinkDelay, view.ReplicationLink); err != nil {
 			return err
 		}
 	}

@@ -9,8 +9,8 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
 	"redislab/lab/textfile"
+	"redislab/lab/view"
 )
 
 // checkSpec is a check for lessons without Go. It calls the function of the same name in package expect.
@@ -70,7 +70,7 @@ func checkSpecs() []checkSpec {
 		{"has-slot", "NODE NUMBER", kit.T("every node considers this one the master of the slot", "所有节点都认为该哈希槽由这个节点负责"),
 			func(a []string) kit.Check { return expect.HasSlot(a[0], int(parseNumber(a[1]))) }},
 		{"considers", "NODE NODE HEALTH", kit.T("the first node considers the second ok, pfail or fail", "第一个节点认为第二个节点的状态是 HEALTH：ok、pfail 或 fail"),
-			func(a []string) kit.Check { return expect.Considers(a[0], a[1], lab.Health(a[2])) }},
+			func(a []string) kit.Check { return expect.Considers(a[0], a[1], view.Health(a[2])) }},
 		{"moved", "NODE NODE COMMAND KEY", kit.T("the first node redirects clients to the second for this key", "访问该键时，第一个节点把客户端重定向到第二个节点"),
 			func(a []string) kit.Check { return expect.Moved(a[0], a[1], a[2:]...) }},
 	}
@@ -169,7 +169,7 @@ func (w checkSpec) validateArgs(args, nodes []string) kit.Text {
 func validateArg(kind, text string, nodes []string) kit.Text {
 	oneOf := map[string][]string{
 		"NODE": nodes, "ROLE": {"master", "slave"},
-		"HEALTH": {string(lab.HealthOK), string(lab.HealthPFail), string(lab.HealthFail)},
+		"HEALTH": {string(view.HealthOK), string(view.HealthPFail), string(view.HealthFail)},
 	}[kind]
 	if oneOf != nil && !slices.Contains(oneOf, text) {
 		return kit.Textf("there is no %[1]s %[2]q; use one of %[4]s", "没有%[3]s %[2]q；可用：%[4]s",

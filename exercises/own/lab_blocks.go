@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/textfile"
 )
 
@@ -113,7 +114,7 @@ func (s *labBlockParser) parseTopology(told []kit.Line) lab.Topology {
 		s.reportError(s.file, at, err)
 		t = lab.Single()
 	}
-	if err := (lab.Capabilities{}).CheckSettings(t.Nodes...); err != nil { // only a warning: a later real server may know the setting
+	if err := (backend.Capabilities{}).CheckSettings(t.Nodes...); err != nil { // only a warning: a later real server may know the setting
 		s.warn(s.file, at, "%v", "%v", err)
 	}
 	s.nodeNames = []string{currentMasterAlias}

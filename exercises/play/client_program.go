@@ -12,6 +12,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // The programs that use the topology are the lab's own loads. This file shows the learner what happens to them.
@@ -22,7 +23,7 @@ const reportInterval = 500 * time.Millisecond
 func startProgram(_ context.Context, r *kit.Run) error {
 	reportLoads(r)
 	writeAgainAfterResets(r)
-	return r.Lab.Load(lab.LoadWrites, lab.ScenarioWritesPerSecond)
+	return r.Lab.Load(view.LoadWrites, lab.ScenarioWritesPerSecond)
 }
 
 // writeAgainAfterResets starts the program that writes after each reset, which ends all loads.
@@ -36,7 +37,7 @@ func writeAgainAfterResets(r *kit.Run) {
 			}
 			handled = resets
 			if r.Lab.WriteLoad().Kind == "" { // otherwise the learner or a scenario has chosen a rate
-				_ = r.Lab.Load(lab.LoadWrites, lab.ScenarioWritesPerSecond) // fails only if the lab has closed
+				_ = r.Lab.Load(view.LoadWrites, lab.ScenarioWritesPerSecond) // fails only if the lab has closed
 			}
 		}
 	})
@@ -45,7 +46,7 @@ func writeAgainAfterResets(r *kit.Run) {
 // reportLoads reports on all loads that run, for as long as the lab does.
 func reportLoads(r *kit.Run) {
 	r.Background(func(ctx context.Context) {
-		shown := map[lab.LoadKind][]kit.Text{}
+		shown := map[view.LoadKind][]kit.Text{}
 		for r.Sleep(ctx, reportInterval) == nil {
 			for _, s := range r.Lab.Loads() {
 				shown[s.Kind] = reportLoad(r, s, shown[s.Kind])
@@ -75,16 +76,16 @@ type loadFigureLabels struct {
 	slots                                kit.Text // the name of a shard's figure; a format
 }
 
-var labelsByLoadKind = map[lab.LoadKind]loadFigureLabels{
-	lab.LoadWrites: {
+var labelsByLoadKind = map[view.LoadKind]loadFigureLabels{
+	view.LoadWrites: {
 		kit.T("Writes acknowledged", "已确认的写入"), kit.T("Acknowledged, now missing", "已确认却丢失的写入"), kit.T("Writes failed", "失败的写入"),
 		kit.T("No writes for", "写入已中断"), kit.T("Longest write outage", "最长写入中断"), kit.T("Slots %s", "槽 %s"),
 	},
-	lab.LoadReads: {
+	view.LoadReads: {
 		kit.T("Reads answered", "成功的读取"), kit.T("Stale reads", "读到旧值"), kit.T("Reads failed", "失败的读取"),
 		kit.T("No reads for", "读取已中断"), kit.T("Longest read outage", "最长读取中断"), kit.T("Reads of slots %s", "读取槽 %s"),
 	},
-	lab.LoadMessages: {
+	view.LoadMessages: {
 		kit.T("Messages published", "已发布的消息"), kit.T("Published, never arrived", "已发布却没收到"), kit.T("Messages failed", "发布失败的消息"),
 		kit.T("No messages for", "发布已中断"), kit.T("Longest message outage", "最长发布中断"), kit.Text{}, // any node takes messages
 	},
@@ -92,11 +93,11 @@ var labelsByLoadKind = map[lab.LoadKind]loadFigureLabels{
 
 // Figures returns how a program is doing, in words. An outage lasts from the first request that failed to the next one that worked. In a
 // cluster each shard has its own outages, and the longest outage is that of any shard.
-func Figures(s lab.LoadStatus, l kit.Lang) []kit.Measure {
+func Figures(s view.LoadStatus, l kit.Lang) []kit.Measure {
 	name := labelsByLoadKind[s.Kind]
 	list := []kit.Measure{
 		{Name: name.done, Value: strconv.Itoa(s.Done)},
-		{Name: name.wrong, Value: strconv.Itoa(s.Wrong), Bad: s.Wrong > 0 && s.Kind == lab.LoadWrites}, // wrong reads and lost messages are over, lost writes stay lost
+		{Name: name.wrong, Value: strconv.Itoa(s.Wrong), Bad: s.Wrong > 0 && s.Kind == view.LoadWrites}, // wrong reads and lost messages are over, lost writes stay lost
 		{Name: name.failed, Value: formatFailures(s)},
 	}
 	if len(s.Shards) == 0 {
@@ -117,7 +118,7 @@ func Figures(s lab.LoadStatus, l kit.Lang) []kit.Measure {
 }
 
 // LiveFigures is like [Figures], for a screen. It shows no loss as "?" while some writes can't be read back.
-func LiveFigures(s lab.LoadStatus, l kit.Lang) []kit.Measure {
+func LiveFigures(s view.LoadStatus, l kit.Lang) []kit.Measure {
 	figures := Figures(s, l)
 	for i, m := range figures {
 		if m.Name == labelsByLoadKind[s.Kind].wrong && s.Wrong == 0 && s.IsUnverified {
@@ -140,7 +141,7 @@ func IsShardFigure(m kit.Measure) bool {
 
 // FiguresForScripts returns a program's figures as integers under keys like "writes.longest_outage_ms", which depend on
 // neither wording nor language.
-func FiguresForScripts(s lab.LoadStatus) map[string]string {
+func FiguresForScripts(s view.LoadStatus) map[string]string {
 	figures := map[string]string{}
 	add := func(key string, n any) { figures[string(s.Kind)+"."+key] = fmt.Sprint(n) }
 	add("done", s.Done)
@@ -159,10 +160,10 @@ func FiguresForScripts(s lab.LoadStatus) map[string]string {
 }
 
 // Summary returns the main figures of a program in one line: its current outage, or else how many requests worked and failed.
-func Summary(s lab.LoadStatus, l kit.Lang) string { return s.Summary().In(l) }
+func Summary(s view.LoadStatus, l kit.Lang) string { return s.Summary().In(l) }
 
 // reportLoad shows a load's figures in place of those with the earlier names, and returns their names, which change when slots move.
-func reportLoad(r *kit.Run, s lab.LoadStatus, earlier []kit.Text) (names []kit.Text) {
+func reportLoad(r *kit.Run, s view.LoadStatus, earlier []kit.Text) (names []kit.Text) {
 	figures := Figures(s, r.Lang)
 	for _, m := range figures {
 		names = append(names, m.Name)
@@ -177,14 +178,14 @@ func reportLoad(r *kit.Run, s lab.LoadStatus, earlier []kit.Text) (names []kit.T
 }
 
 // formatFailures returns how many requests failed, and with which errors: "45 (CLUSTERDOWN 7, refused 38)".
-func formatFailures(s lab.LoadStatus) string {
+func formatFailures(s view.LoadStatus) string {
 	if len(s.Errors) == 0 {
 		return "0"
 	}
 	return fmt.Sprintf("%d (%s)", s.Failed(), formatErrors(s))
 }
 
-func formatErrors(s lab.LoadStatus) string {
+func formatErrors(s view.LoadStatus) string {
 	var parts []string
 	for _, kind := range slices.Sorted(maps.Keys(s.Errors)) {
 		parts = append(parts, fmt.Sprintf("%s %d", kind, s.Errors[kind]))

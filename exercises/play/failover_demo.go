@@ -10,16 +10,18 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 )
 
 // Demo returns the lesson that newcomers see first: a failover in slow motion, then a split network that loses acknowledged writes. It
 // is a lesson like any other, but the lab acts in it.
 func Demo() kit.Exercise {
-	const often = "SENTINEL DEBUG INFO-PERIOD 1000"                                    // sentinels find an old master sooner if they ask nodes for their roles every second
-	awaitFailover := expect.Await(expectFailovers(2, lab.StageSwitch).In(demoTimeout)) // until the sentinels have chosen another master
+	const often = "SENTINEL DEBUG INFO-PERIOD 1000"                                     // sentinels find an old master sooner if they ask nodes for their roles every second
+	awaitFailover := expect.Await(expectFailovers(2, view.StageSwitch).In(demoTimeout)) // until the sentinels have chosen another master
 	return kit.BindTogether(lessonMarkdown, kit.Exercise{
 		ID: "play/demo", Chapter: "play", Shown: true,
-		Needs:    []lab.Capability{lab.CanFault},
+		Needs:    []backend.Capability{backend.CanFault},
 		Topology: demoTopology,
 		Begin:    expect.Sequence(kit.Lines(kit.At("sentinel-1", often), kit.At("sentinel-2", often), kit.At("sentinel-3", often)), startProgram),
 		Steps: []kit.Step{
@@ -28,7 +30,7 @@ func Demo() kit.Exercise {
 				Commands: []kit.Cmd{kit.AtLab("kill node-1")},
 				Solve: expect.Sequence(
 					expect.TypeLines(kit.AtLab("kill node-1")),
-					expect.Await(expectFailovers(1, lab.StageSwitch).In(demoTimeout)),
+					expect.Await(expectFailovers(1, view.StageSwitch).In(demoTimeout)),
 					expect.Await(expectWritesRecovered()),
 					storePartitionSides, pauseToWatch,
 				),
@@ -79,7 +81,7 @@ func runAtSpeed(r *kit.Run, speed float64, f func() error) error {
 func expectFailovers(n int, stage string) kit.Check {
 	return expect.That(fmt.Sprintf("failover %d reaches the stage %s", n, stage), fmt.Sprintf("第 %d 次故障转移到达阶段 %s", n, stage),
 		func(_ context.Context, r *kit.Run) (string, error) {
-			all := lab.Failovers(r.Events(), lab.MyMaster)
+			all := view.Failovers(r.Events(), lab.MyMaster)
 			if len(all) < n {
 				return "", r.Errorf("failovers so far: %d", "目前的故障转移次数：%d", len(all))
 			}

@@ -19,6 +19,7 @@ import (
 	"redislab/exercises/play"
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/view"
 	"redislab/node/testset"
 )
 
@@ -56,7 +57,7 @@ func newWitnessWriter(l *lab.Lab) *witnessWriter {
 	for _, n := range l.Nodes() {
 		for _, r := range n.Spec().Slots {
 			i := 0
-			for at := -1; at < r.First || at > r.Last; at = lab.SlotOf(fmt.Sprint("own:", i)) {
+			for at := -1; at < r.First || at > r.Last; at = view.SlotOf(fmt.Sprint("own:", i)) {
 				i++
 			}
 			w.shards = append(w.shards, &witnessedShard{slots: r.String(), key: fmt.Sprint("own:", i)})
@@ -213,10 +214,10 @@ func injectAndRepairFault(t *testing.T, l *lab.Lab, random *rand.Rand) (what str
 	var masters, data, all []string
 	for _, n := range l.View(t.Context()).Nodes {
 		all = append(all, n.ID)
-		if n.Role != lab.SentinelRole {
+		if n.Role != view.SentinelRole {
 			data = append(data, n.ID)
 		}
-		if n.Role == lab.Master {
+		if n.Role == view.Master {
 			masters = append(masters, n.ID)
 		}
 	}
@@ -325,7 +326,7 @@ func checkFiguresAgainstWitness(t *testing.T, what string, l *lab.Lab, w *witnes
 		}
 	}
 	same("Longest write outage", slices.Max(append(known, 0)))
-	for _, f := range append(lab.Failovers(l.Events(), lab.MyMaster), lab.Elections(l.Events())...) {
+	for _, f := range append(view.Failovers(l.Events(), lab.MyMaster), view.Elections(l.Events())...) {
 		out, back, lasts, ok := f.Outage()
 		if took := back.At.Sub(out.At); ok && (lasts || !slices.ContainsFunc(known, func(d time.Duration) bool { return (took - d).Abs() <= near })) {
 			t.Errorf("%s: the failover of %s says no writes for %s, the witness knows %v", what, f.Master, took, known)

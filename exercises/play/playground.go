@@ -17,7 +17,9 @@ import (
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/say"
+	"redislab/lab/view"
 )
 
 //go:embed *.md single
@@ -164,9 +166,9 @@ func (s Script) newPlayground(begin func(context.Context, *kit.Run) error) kit.E
 // topologyKindOf returns the kind of the topology. The playground's text and suggested commands depend on it.
 func topologyKindOf(t lab.Topology) string {
 	switch {
-	case slices.ContainsFunc(t.Nodes, func(n lab.NodeSpec) bool { return n.Sentinel }):
+	case slices.ContainsFunc(t.Nodes, func(n backend.NodeSpec) bool { return n.Sentinel }):
 		return "sentinel"
-	case slices.ContainsFunc(t.Nodes, func(n lab.NodeSpec) bool { return n.Cluster }):
+	case slices.ContainsFunc(t.Nodes, func(n backend.NodeSpec) bool { return n.Cluster }):
 		return "cluster"
 	}
 	return "replicas"
@@ -191,16 +193,16 @@ func suggestedCommands(t lab.Topology) []kit.Cmd {
 
 // withTrueCounts returns the playground with other texts where the usual ones would name a wrong number of nodes.
 func withTrueCounts(ex kit.Exercise, t lab.Topology) kit.Exercise {
-	count := map[lab.Role]int{}
+	count := map[view.Role]int{}
 	for _, n := range t.Nodes {
 		count[n.Role()]++
 	}
 	switch kind := topologyKindOf(t); {
-	case kind == "cluster" && (count[lab.Master] != 3 || count[lab.Replica] != 3):
+	case kind == "cluster" && (count[view.Master] != 3 || count[view.Replica] != 3):
 		ex.Title = say.Textf("A cluster of %d nodes", "%d 节点集群", len(t.Nodes))
 		ex.Summary = kit.T("There are no tasks or questions here. Kill a master, move slots, or try a hash tag.", "这里没有任务，也没有提问。可以杀死主节点、迁移槽，或者试试哈希标签。")
-	case kind == "sentinel" && (count[lab.Master] != 1 || count[lab.Replica] != 2 || count[lab.SentinelRole] != 3):
-		ex.Title = say.Textf("Sentinels: %d, masters: %d, replicas: %d", "%d 个哨兵、%d 主 %d 从", count[lab.SentinelRole], count[lab.Master], count[lab.Replica])
+	case kind == "sentinel" && (count[view.Master] != 1 || count[view.Replica] != 2 || count[view.SentinelRole] != 3):
+		ex.Title = say.Textf("Sentinels: %d, masters: %d, replicas: %d", "%d 个哨兵、%d 主 %d 从", count[view.SentinelRole], count[view.Master], count[view.Replica])
 	}
 	return ex
 }

@@ -12,6 +12,7 @@ import (
 	"redislab/exercises/play"
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/view"
 )
 
 func TestProse(t *testing.T) {
@@ -85,8 +86,8 @@ func TestProgramLivesThroughAFailover(t *testing.T) {
 
 // The line in the picture and the list of figures give the same numbers under the same words.
 func TestFiguresAndSummaryAgree(t *testing.T) {
-	s := lab.LoadStatus{Kind: lab.LoadWrites, Done: 900, Errors: map[string]int{"refused": 29, "CLUSTERDOWN": 7}, Longest: 7 * time.Second, Keys: 2,
-		Shards: []lab.ShardStatus{{Slots: "0-99", Last: 7 * time.Second}, {Slots: "100-16383"}}}
+	s := view.LoadStatus{Kind: view.LoadWrites, Done: 900, Errors: map[string]int{"refused": 29, "CLUSTERDOWN": 7}, Longest: 7 * time.Second, Keys: 2,
+		Shards: []view.ShardStatus{{Slots: "0-99", Last: 7 * time.Second}, {Slots: "100-16383"}}}
 	want := func(want string) {
 		t.Helper()
 		got := play.Summary(s, kit.En)
@@ -133,7 +134,7 @@ func TestReplayScenario(t *testing.T) {
 		if m, err := r.Lab().FindMaster(t.Context()); err != nil || m.ID() == "node-1" {
 			t.Errorf("master is %v: %v; want no error, m.ID() other than %q", m, err, "node-1")
 		}
-		if r.Lab().MustNode("node-2").State() != lab.StateUp || len(r.Lab().Loads()) != 2 {
+		if r.Lab().MustNode("node-2").State() != view.StateUp || len(r.Lab().Loads()) != 2 {
 			t.Errorf("what came later is done as well, or what came before is not: %+v", r.Lab().Loads())
 		}
 		if again := r.Lab().Scenario(); len(again.Lines) != 2 {

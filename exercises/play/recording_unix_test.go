@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
 	"redislab/lab"
+	"redislab/lab/clock"
 	"redislab/lab/inproc"
 	"redislab/lab/message"
 )
@@ -51,12 +52,12 @@ func pausedPlayground(b *testing.B, topology string, opts ...kit.Option) *lab.La
 	if err := r.Start(b.Context()); err != nil {
 		b.Fatal(err)
 	}
-	r.Lab().Clock().(lab.ControlClock).Pause()
+	r.Lab().Clock().(clock.Control).Pause()
 	return r.Lab()
 }
 
 func cpuForOneSecond(b *testing.B, l *lab.Lab) time.Duration {
-	clock, before := l.Clock().(lab.ControlClock), processCPU(b)
+	clock, before := l.Clock().(clock.Control), processCPU(b)
 	clock.Resume()
 	defer clock.Pause()
 	if err := l.Clock().Sleep(b.Context(), time.Second); err != nil {

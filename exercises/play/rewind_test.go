@@ -11,6 +11,7 @@ import (
 	"redislab/exercises/play"
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/view"
 	"redislab/node/testset"
 )
 
@@ -21,10 +22,10 @@ func describeLab(t *testing.T, l *lab.Lab) string {
 	var lines []string
 	for _, n := range v.Nodes {
 		line := fmt.Sprint(n.ID, " ", n.State)
-		if n.State == lab.StateUp && n.Role != lab.SentinelRole {
+		if n.State == view.StateUp && n.Role != view.SentinelRole {
 			line += fmt.Sprint(" ", n.Role, " of ", n.MasterID, ", ", n.LinkStatus)
 		}
-		if n.State == lab.StateUp && n.Sentinel != nil {
+		if n.State == view.StateUp && n.Sentinel != nil {
 			line += " gives " + n.Sentinel.Masters[0].NodeID
 		}
 		lines = append(lines, line)

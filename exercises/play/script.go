@@ -11,6 +11,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/say"
 	"redislab/lab/verdict"
+	"redislab/lab/view"
 )
 
 // Script is a playground that begins with a scenario.
@@ -29,8 +30,8 @@ type Script struct {
 // Result is what a script has found.
 type Result struct {
 	Verdicts []lab.Verdict // one for each expectation
-	Loads    []lab.LoadStatus
-	Load     lab.LoadStatus
+	Loads    []view.LoadStatus
+	Load     view.LoadStatus
 	Writes   *lab.WriteCount // at the end; nil if they were not counted
 	Program  *ProgramResult  // nil if no program ran
 	Played   []lab.TypedLine // what was done to the lab, also by the program

@@ -7,6 +7,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/event"
 )
 
@@ -56,7 +57,7 @@ func announceNextLine(ctx context.Context, r *kit.Run, s lab.Scenario) {
 }
 
 // slowDownOnEvents slows the clock for a moment after each event that is worth a close look, until ctx ends.
-func slowDownOnEvents(ctx context.Context, r *kit.Run, events <-chan lab.Event) {
+func slowDownOnEvents(ctx context.Context, r *kit.Run, events <-chan view.Event) {
 	clock, ok := r.Lab.ControlClock()
 	var until time.Time
 	for ok {
@@ -76,7 +77,7 @@ func slowDownOnEvents(ctx context.Context, r *kit.Run, events <-chan lab.Event) 
 	}
 }
 
-func deservesSlowMotion(e lab.Event) bool {
+func deservesSlowMotion(e view.Event) bool {
 	return e.Fields["name"] == "+odown" || e.Fields["name"] == "+try-failover" || slices.Contains([]string{
 		lab.EventFault, lab.EventHealed, lab.EventKilled, lab.EventStopped, lab.EventStarted, lab.EventPaused, lab.EventResumed, lab.EventDamaged,
 		event.ClusterElection,

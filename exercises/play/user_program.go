@@ -199,7 +199,7 @@ func (p *player) checkWrites(ctx context.Context, server *control.Server, res *P
 }
 
 func hasFaults(l *lab.Lab) bool {
-	return len(l.Faults()) > 0 || slices.ContainsFunc(l.Nodes(), func(n *lab.Node) bool { return n.State() != lab.StateUp })
+	return len(l.Faults()) > 0 || slices.ContainsFunc(l.Nodes(), func(n *lab.Node) bool { return n.State() != view.StateUp })
 }
 
 // runProgram runs the program until it ends. Without Program.Run, it shows the program's state among the figures.

@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 const (
@@ -33,7 +34,7 @@ func backlogSizeLesson() kit.Exercise {
 		ID: "replication/backlog-size", Chapter: chapterID, Items: []int{183},
 		After: []string{"replication/backlog"},
 		Topology: func() lab.Topology {
-			return replkit.With(lab.OneToOne(), replkit.NoReplPings()).With(lab.Directive{Name: "repl-backlog-size", Value: "16kb"})
+			return replkit.With(lab.OneToOne(), replkit.NoReplPings()).With(backend.Directive{Name: "repl-backlog-size", Value: "16kb"})
 		},
 		Steps: []kit.Step{
 			{

@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/node/version"
 )
 
@@ -97,7 +98,7 @@ func expectWritesExecuted(m, a, b int64) kit.Check {
 
 // addEmptyNode starts a node that will get a copy.
 func addEmptyNode(ctx context.Context, r *kit.Run) error {
-	_, err := r.Lab.AddNode(ctx, lab.NodeSpec{ID: node4})
+	_, err := r.Lab.AddNode(ctx, backend.NodeSpec{ID: node4})
 	return err
 }
 

@@ -8,6 +8,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/node/version"
 )
 
@@ -28,7 +29,7 @@ func fullSyncLesson() kit.Exercise {
 		Since: version.Redis70,
 		After: []string{"replication/psync-replies"},
 		Topology: func() lab.Topology {
-			return replkit.With(replkit.WithMasters(lab.Single(), node2), replkit.NoReplPings()).WithNode(node1, lab.Directive{Name: "repl-backlog-size", Value: "16kb"})
+			return replkit.With(replkit.WithMasters(lab.Single(), node2), replkit.NoReplPings()).WithNode(node1, backend.Directive{Name: "repl-backlog-size", Value: "16kb"})
 		},
 		Steps: []kit.Step{
 			{

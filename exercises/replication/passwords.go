@@ -7,6 +7,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 const (
@@ -22,8 +23,8 @@ func passwordsLesson() kit.Exercise {
 		After: []string{"single/password", "replication/first-write"},
 		Topology: func() lab.Topology {
 			return lab.OneToMany(2).
-				With(lab.Directive{Name: "masterauth", Value: masterPassword}).
-				WithNode(node1, lab.Directive{Name: "requirepass", Value: masterPassword})
+				With(backend.Directive{Name: "masterauth", Value: masterPassword}).
+				WithNode(node1, backend.Directive{Name: "requirepass", Value: masterPassword})
 		},
 		Steps: []kit.Step{
 			{

@@ -11,6 +11,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/exercises/kit/wire"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/node/resp"
 )
 
@@ -31,7 +32,7 @@ func psyncRepliesLesson() kit.Exercise {
 		ID: "replication/psync-replies", Chapter: chapterID, Items: []int{177},
 		After: []string{"replication/first-sync"},
 		Topology: func() lab.Topology {
-			t := replkit.WithMasters(replkit.With(lab.OneToOne(), replkit.NoReplPings()), noPSyncMaster).WithNode(noPSyncMaster, lab.Directive{Name: "rename-command", Value: `PSYNC ""`})
+			t := replkit.WithMasters(replkit.With(lab.OneToOne(), replkit.NoReplPings()), noPSyncMaster).WithNode(noPSyncMaster, backend.Directive{Name: "rename-command", Value: `PSYNC ""`})
 			t.Name = "with-mute"
 			return t
 		},

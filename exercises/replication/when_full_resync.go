@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/say"
 )
 
@@ -19,7 +20,7 @@ func fullResyncReasonsLesson() kit.Exercise {
 		ID: "replication/when-full", Chapter: chapterID, Items: []int{188},
 		After: []string{"replication/backlog-size"},
 		Topology: func() lab.Topology {
-			return replkit.With(lab.OneToOne(), replkit.NoReplPings(), replkit.EnableDebug()).With(lab.Directive{Name: "repl-backlog-size", Value: "16kb"})
+			return replkit.With(lab.OneToOne(), replkit.NoReplPings(), replkit.EnableDebug()).With(backend.Directive{Name: "repl-backlog-size", Value: "16kb"})
 		},
 		Steps: []kit.Step{
 			{

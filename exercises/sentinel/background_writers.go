@@ -13,6 +13,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 const (
@@ -86,7 +87,7 @@ func expectWritesWithoutSentinels() kit.Check {
 				return "", err
 			}
 			for _, s := range r.Lab.Sentinels() {
-				if s.State() == lab.StateUp {
+				if s.State() == view.StateUp {
 					return "", r.Errorf("%s is still running", "%s 仍在运行", s.ID())
 				}
 			}

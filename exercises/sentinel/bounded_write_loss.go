@@ -8,6 +8,8 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 )
 
 // minReplicasMaxLagSeconds is the value of min-replicas-max-lag in the lessons that set it, in seconds.
@@ -16,7 +18,7 @@ const minReplicasMaxLagSeconds = 3
 // minReplicasTopology returns the usual topology with a master that only accepts writes while a replica keeps up.
 func minReplicasTopology() lab.Topology {
 	return threeWithFastRetryTopology().With(
-		lab.Directive{Name: "min-replicas-to-write", Value: "1"}, lab.Directive{Name: "min-replicas-max-lag", Value: fmt.Sprint(minReplicasMaxLagSeconds)})
+		backend.Directive{Name: "min-replicas-to-write", Value: "1"}, backend.Directive{Name: "min-replicas-max-lag", Value: fmt.Sprint(minReplicasMaxLagSeconds)})
 }
 
 // boundedLossLesson: a master that is cut off stops accepting writes in time, and the writer can tell which writes are at risk.
@@ -24,7 +26,7 @@ func boundedLossLesson() kit.Exercise {
 	return withLessonDefaults(kit.Exercise{
 		ID:       "sentinel/bounded-loss",
 		After:    []string{"sentinel/lost-writes", "operations/min-replicas"},
-		Needs:    []lab.Capability{lab.CanFault},
+		Needs:    []backend.Capability{backend.CanFault},
 		Topology: minReplicasTopology,
 		Steps: []kit.Step{
 			{
@@ -72,7 +74,7 @@ func expectWritesStoppedInTime() kit.Check {
 
 // timeToLastAckedWrite returns the time from this step's partition to the last write that the master acknowledged to the writer.
 func timeToLastAckedWrite(r *kit.Run, b *minorityWriter) (time.Duration, error) {
-	cut, ok := expect.FirstEvent(r, func(e lab.Event) bool { return e.Kind == lab.EventFault })
+	cut, ok := expect.FirstEvent(r, func(e view.Event) bool { return e.Kind == lab.EventFault })
 	if !ok {
 		return 0, r.Errorf("the network is not partitioned", "还没有网络分区")
 	}

@@ -12,6 +12,8 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 	"redislab/node/version"
 )
 
@@ -21,7 +23,7 @@ func replicaSelectionLesson() kit.Exercise {
 		ID: "sentinel/choice", Items: []int{103, 224},
 		Since:    version.Redis70,
 		After:    []string{"sentinel/failover"},
-		Needs:    []lab.Capability{lab.CanFault},
+		Needs:    []backend.Capability{backend.CanFault},
 		Topology: candidatesTopology,
 		Begin:    freezeOffsets,
 		Steps: []kit.Step{
@@ -73,11 +75,11 @@ func candidatesTopology() lab.Topology {
 	t := watchedTopology(1, 5)
 	for i := range t.Nodes {
 		for j := range t.Nodes[i].Watches {
-			t.Nodes[i].Watches[j].Settings = append(t.Nodes[i].Watches[j].Settings[1:], lab.Directive{Name: "parallel-syncs", Value: "5"})
+			t.Nodes[i].Watches[j].Settings = append(t.Nodes[i].Watches[j].Settings[1:], backend.Directive{Name: "parallel-syncs", Value: "5"})
 		}
 	}
-	return t.With(lab.Directive{Name: "repl-ping-replica-period", Value: "3600"}, lab.Directive{Name: "repl-timeout", Value: "7200"}).
-		WithNode(priorityZeroReplica, lab.Directive{Name: "replica-priority", Value: "0"})
+	return t.With(backend.Directive{Name: "repl-ping-replica-period", Value: "3600"}, backend.Directive{Name: "repl-timeout", Value: "7200"}).
+		WithNode(priorityZeroReplica, backend.Directive{Name: "replica-priority", Value: "0"})
 }
 
 // freezeOffsets stops the sentinel from publishing messages, because each message makes the replication stream longer. It also makes the
@@ -123,7 +125,7 @@ func rankCandidates(ctx context.Context, r *kit.Run) ([]candidateInfo, error) {
 
 // wasPromotedEarlier reports whether a node was promoted in an earlier step.
 func wasPromotedEarlier(r *kit.Run, id string) bool {
-	return len(eventTimes(r, matchEvent("", "+promoted-slave").And(func(e lab.Event) bool { return expect.NodeAt(r, e.Fields["addr"]) == id }))) > 0
+	return len(eventTimes(r, matchEvent("", "+promoted-slave").And(func(e view.Event) bool { return expect.NodeAt(r, e.Fields["addr"]) == id }))) > 0
 }
 
 // awaitRanking waits until the sentinel knows the state of all replicas and ok accepts it. It then stores the ranking. ok may be nil.
@@ -214,7 +216,7 @@ func makeOneCandidateLag(ctx context.Context, r *kit.Run) error {
 			return err
 		}
 	}
-	if err := r.Lab.Cut(id, list[0].id, lab.ReplicationLink); err != nil {
+	if err := r.Lab.Cut(id, list[0].id, view.ReplicationLink); err != nil {
 		return err
 	}
 	// The promotion closed the client's connections, which only shows when one is used.

@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 // Three masters, named after the number of sentinels that watch them.
@@ -25,7 +26,7 @@ func detectionLesson() kit.Exercise {
 	return withLessonDefaults(kit.Exercise{
 		ID: "sentinel/detection", Items: []int{282},
 		After:    []string{"sentinel/majority"},
-		Needs:    []lab.Capability{lab.CanFault},
+		Needs:    []backend.Capability{backend.CanFault},
 		Topology: oneThreeFiveSentinelsTopology,
 		Steps: []kit.Step{
 			{
@@ -67,13 +68,13 @@ func detectionLesson() kit.Exercise {
 // oneThreeFiveSentinelsTopology returns three masters and five sentinels. The first sentinel watches all three masters, the next two watch
 // by-three and by-five, and the last two only by-five. Only by-one has a replica that can be promoted.
 func oneThreeFiveSentinelsTopology() lab.Topology {
-	t := lab.Topology{Name: "one, three, five", Nodes: []lab.NodeSpec{
+	t := lab.Topology{Name: "one, three, five", Nodes: []backend.NodeSpec{
 		{ID: oneSentinelMaster}, {ID: oneSentinelReplica, Follows: oneSentinelMaster}, {ID: threeSentinelMaster}, {ID: fiveSentinelMaster},
 	}}
-	watch := func(name string, quorum int, more ...lab.Directive) lab.Watch {
-		return lab.Watch{Name: name, Master: name, Quorum: quorum, Settings: timeoutDirectives(more...)}
+	watch := func(name string, quorum int, more ...backend.Directive) backend.Watch {
+		return backend.Watch{Name: name, Master: name, Quorum: quorum, Settings: timeoutDirectives(more...)}
 	}
-	one, three, five := watch(oneSentinelMaster, 1, lab.Directive{Name: "failover-timeout", Value: shortFailoverTimeout}), watch(threeSentinelMaster, 2), watch(fiveSentinelMaster, 3)
+	one, three, five := watch(oneSentinelMaster, 1, backend.Directive{Name: "failover-timeout", Value: shortFailoverTimeout}), watch(threeSentinelMaster, 2), watch(fiveSentinelMaster, 3)
 	return t.WithSentinels(1, one, three, five).WithSentinels(2, three, five).WithSentinels(2, five).
 		WithSplitPorts(firstDataPort, firstSentinelPort)
 }

@@ -10,7 +10,9 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/netfault/rule"
+	"redislab/lab/view"
 	"redislab/node/config/confline"
 	"redislab/node/event"
 )
@@ -19,7 +21,7 @@ import (
 func discoveryLesson() kit.Exercise {
 	return withLessonDefaults(kit.Exercise{
 		ID: "sentinel/discovery", Items: []int{37, 216, 218, 283},
-		After: []string{"sentinel/first-look"}, Needs: []lab.Capability{lab.CanFault},
+		After: []string{"sentinel/first-look"}, Needs: []backend.Capability{backend.CanFault},
 		Topology: oneReplicaKnownTopology,
 		Begin:    storeKnownNodes,
 		Steps: []kit.Step{
@@ -69,8 +71,8 @@ func discoveryLesson() kit.Exercise {
 // them yet.
 func oneReplicaKnownTopology() lab.Topology {
 	t := lab.OneToMany(1)
-	t.Nodes = append(t.Nodes, lab.NodeSpec{ID: node3})
-	t = t.WithSentinels(2, lab.Watch{Name: lab.MyMaster, Master: node1, Quorum: 2, Settings: timeoutDirectives()})
+	t.Nodes = append(t.Nodes, backend.NodeSpec{ID: node3})
+	t = t.WithSentinels(2, backend.Watch{Name: lab.MyMaster, Master: node1, Quorum: 2, Settings: timeoutDirectives()})
 	return t.WithSentinels(1).WithSplitPorts(firstDataPort, firstSentinelPort)
 }
 
@@ -87,7 +89,7 @@ func storeKnownNodes(ctx context.Context, r *kit.Run) error {
 // discoveryTime returns how long a sentinel needed to find a node. The time starts with the replica's first copy or with SENTINEL
 // MONITOR, because before that the learner may still be reading.
 func discoveryTime(r *kit.Run, sentinel, what string) time.Duration {
-	there, reports := expect.Match(func(e lab.Event) bool { return e.Kind == event.ReplicaOnline }), "+slave"
+	there, reports := expect.Match(func(e view.Event) bool { return e.Kind == event.ReplicaOnline }), "+slave"
 	if what == sentinelDiscoveryKey {
 		there, reports = matchEvent(sentinel3, "+monitor"), "+sentinel"
 	}
@@ -150,7 +152,7 @@ func expectLinkCut(a, b string) kit.Check {
 	return expect.That("the link between "+a+" and "+b+" is cut", a+" 与 "+b+" 之间的连接已切断",
 		func(_ context.Context, r *kit.Run) (string, error) {
 			for _, f := range r.Lab.Faults() {
-				if f.Kind == rule.Cut && (f.Touches(a, b, lab.SentinelLink) || f.Touches(b, a, lab.SentinelLink)) {
+				if f.Kind == rule.Cut && (f.Touches(a, b, view.SentinelLink) || f.Touches(b, a, view.SentinelLink)) {
 					return f.String(), nil
 				}
 			}

@@ -9,6 +9,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/node/version"
 )
 
@@ -19,7 +20,7 @@ func divergenceLesson() kit.Exercise {
 		Since: version.Redis70,
 		After: []string{"sentinel/failover", "replication/read-only"},
 		Topology: func() lab.Topology {
-			return classicTopology().With(lab.Directive{Name: expect.DebugOn, Value: "yes"})
+			return classicTopology().With(backend.Directive{Name: expect.DebugOn, Value: "yes"})
 		},
 		Begin: shortenInfoPeriod,
 		Steps: []kit.Step{

@@ -12,6 +12,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 // sentinelRolesLesson: in one failure, sentinels monitor, notify, fail over and tell clients where the master is.
@@ -19,7 +20,7 @@ func sentinelRolesLesson() kit.Exercise {
 	return withLessonDefaults(kit.Exercise{
 		ID: "sentinel/duties", Items: []int{42, 44},
 		After:    []string{"sentinel/failover"},
-		Needs:    []lab.Capability{lab.CanShell},
+		Needs:    []backend.Capability{backend.CanShell},
 		Topology: scriptableTopology,
 		Steps: []kit.Step{
 			{
@@ -63,7 +64,7 @@ func sentinelRolesLesson() kit.Exercise {
 
 // scriptableTopology returns the classic topology, but sentinel-1 allows commands to set scripts.
 func scriptableTopology() lab.Topology {
-	return classicTopology().WithNode(sentinel1, lab.Directive{Name: "sentinel", Value: "deny-scripts-reconfig no"})
+	return classicTopology().WithNode(sentinel1, backend.Directive{Name: "sentinel", Value: "deny-scripts-reconfig no"})
 }
 
 // The script and the file that it writes, both in the folder of sentinel-1.

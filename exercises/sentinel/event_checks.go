@@ -10,24 +10,25 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // matchEvent matches this event of a sentinel, or of any sentinel if sentinel is "".
 func matchEvent(sentinel, event string) expect.Match {
-	return func(e lab.Event) bool {
+	return func(e view.Event) bool {
 		return e.Kind == lab.EventSentinel && e.Fields["name"] == event && (sentinel == "" || e.Node == sentinel)
 	}
 }
 
 // matchMasterEvent is like matchEvent, but only matches events about the master itself, not about replicas or sentinels.
 func matchMasterEvent(sentinel, event string) expect.Match {
-	return matchEvent(sentinel, event).And(func(e lab.Event) bool { return e.Fields["role"] == "master" })
+	return matchEvent(sentinel, event).And(func(e view.Event) bool { return e.Fields["role"] == "master" })
 }
 
 // matchEventAbout matches a sentinel's events about the master with this name, about its replicas and about
 // its sentinels.
 func matchEventAbout(name string) expect.Match {
-	return func(e lab.Event) bool {
+	return func(e view.Event) bool {
 		if e.Fields["name"] == "+switch-master" {
 			return strings.HasPrefix(e.Fields["payload"], name+" ")
 		}
@@ -63,7 +64,7 @@ func expectODownReached(sentinel, master, end string) kit.Check {
 			if err != nil {
 				return "", err
 			}
-			attempt := OdownEventsAtLastAttempt(expect.Events(r, func(lab.Event) bool { return true }), n.Addr())
+			attempt := OdownEventsAtLastAttempt(expect.Events(r, func(view.Event) bool { return true }), n.Addr())
 			if attempt == nil {
 				return "", r.Errorf("no sentinel has tried to replace %s in this step", "这一步里还没有哨兵尝试替换 %s", n.ID())
 			}
@@ -81,8 +82,8 @@ func expectODownReached(sentinel, master, end string) kit.Check {
 
 // OdownEventsAtLastAttempt returns the +odown of each sentinel that considered the master at this address down when the latest attempt to replace it
 // began, or later. It returns nil if nobody has tried.
-func OdownEventsAtLastAttempt(events []lab.Event, addr string) (attempt map[string]lab.Event) {
-	down := map[string]lab.Event{}
+func OdownEventsAtLastAttempt(events []view.Event, addr string) (attempt map[string]view.Event) {
+	down := map[string]view.Event{}
 	for _, e := range events {
 		if e.Kind != lab.EventSentinel || e.Fields["role"] != "master" || e.Fields["addr"] != addr {
 			continue
@@ -137,7 +138,7 @@ func expectFailoverBlockedBy(sentinel, rule string) kit.Check {
 // expectReadyToFailOver expects that a sentinel could fail over at once: the only reason against it is that the master answers.
 func expectReadyToFailOver(sentinel string) kit.Check {
 	ready := expect.That(sentinel+" could fail over if it had to", sentinel+" 随时可以做故障转移",
-		probeBlockingRule(sentinel, lab.RuleNotDown, true))
+		probeBlockingRule(sentinel, view.RuleNotDown, true))
 	return andThen(ready, func(_ context.Context, r *kit.Run, seen string) (string, error) {
 		return r.Say("its only obstacle is that the master is not down: %s", "唯一的阻碍是主节点没有下线：%s", seen), nil
 	}).In(downDetectionTimeout)
@@ -159,10 +160,10 @@ func probeBlockingRule(sentinel, rule string, only bool) probeFunc {
 }
 
 // latestFailover returns the latest failover, according to the events.
-func latestFailover(r *kit.Run) (lab.Failover, error) {
-	all := lab.Failovers(r.Events(), lab.MyMaster)
+func latestFailover(r *kit.Run) (view.Failover, error) {
+	all := view.Failovers(r.Events(), lab.MyMaster)
 	if len(all) == 0 {
-		return lab.Failover{}, r.Errorf("no failover has begun", "还没有开始故障转移")
+		return view.Failover{}, r.Errorf("no failover has begun", "还没有开始故障转移")
 	}
 	return all[len(all)-1], nil
 }

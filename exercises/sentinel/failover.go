@@ -7,6 +7,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // failoverLesson: the master dies, and the sentinels replace it without an operator.
@@ -59,7 +60,7 @@ func failoverDuration(r *kit.Run) (time.Duration, error) {
 	if err != nil {
 		return 0, err
 	}
-	took, ok := f.Between(lab.StageFault, lab.StageSwitch)
+	took, ok := f.Between(view.StageFault, view.StageSwitch)
 	return took, expect.ErrorIf(r, !ok, "no sentinel has announced a new master", "还没有哨兵公布新的主节点")
 }
 
@@ -87,10 +88,10 @@ func expectOtherReplicaFollows() kit.Check {
 }
 
 // failedElectionTime returns the time between the first and the last election. It is zero unless votes were split and nobody won.
-func failedElectionTime(f lab.Failover) time.Duration {
+func failedElectionTime(f view.Failover) time.Duration {
 	var tries []time.Time
 	for _, s := range f.Stages {
-		if s.Name == lab.StageTry {
+		if s.Name == view.StageTry {
 			tries = append(tries, s.At)
 		}
 	}
@@ -109,8 +110,8 @@ func expectOutageUntilPromotion() kit.Check {
 			if err != nil {
 				return "", err
 			}
-			killed, _ := f.First(lab.StageFault)
-			promoted, ok := f.First(lab.StagePromoted)
+			killed, _ := f.First(view.StageFault)
+			promoted, ok := f.First(view.StagePromoted)
 			for _, out := range o.Seen().Outages {
 				switch {
 				case !ok || out.To.IsZero():

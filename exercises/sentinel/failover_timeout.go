@@ -8,6 +8,8 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 )
 
 // blockedPromotionLesson: a replica does not know the command for its promotion. The sentinel gives up after a time and tries
@@ -28,7 +30,7 @@ func blockedPromotionLesson() kit.Exercise {
 					expectEventReported(sentinel1, "+failover-state-wait-promotion").For(292),
 					expectEventReported(sentinel1, "-failover-abort-slave-timeout").In(electionRetryTimeout).For(292),
 					expectAbortedAfterTimeout().For(292),
-					expectFailoverBlockedBy(sentinel1, lab.RuleCooldown).For(292),
+					expectFailoverBlockedBy(sentinel1, view.RuleCooldown).For(292),
 					expect.Role(node2, "slave"),
 				},
 			},
@@ -50,7 +52,7 @@ const renamedSlaveof = "GUARDED"
 
 // renamedCommandTopology returns the smallest topology with a sentinel. Its replica has renamed the command that sentinels send.
 func renamedCommandTopology() lab.Topology {
-	return watchedTopology(1, 1).WithNode(node2, lab.Directive{Name: "rename-command", Value: "SLAVEOF " + renamedSlaveof})
+	return watchedTopology(1, 1).WithNode(node2, backend.Directive{Name: "rename-command", Value: "SLAVEOF " + renamedSlaveof})
 }
 
 // promotionWaitTime returns how long sentinel-1 waited for the promotion before it gave up.

@@ -11,6 +11,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 // firstLookLesson: which processes run, what a sentinel says about them, and what its file must contain.
@@ -81,7 +82,7 @@ func firstLookLesson() kit.Exercise {
 // fullFileAndShortFilesTopology starts the first sentinel with the complete file from the source documents, and the others with only "sentinel
 // monitor". All of them rewrite their files with what they find out.
 func fullFileAndShortFilesTopology() lab.Topology {
-	w := lab.Watch{Name: lab.MyMaster, Master: node1, Quorum: 2}
+	w := backend.Watch{Name: lab.MyMaster, Master: node1, Quorum: 2}
 	full := w
 	full.Settings = timeoutDirectives()
 	return lab.OneToMany(2).WithSentinels(1, full).WithSentinels(2, w).Unassembled().WithSplitPorts(firstDataPort, firstSentinelPort)

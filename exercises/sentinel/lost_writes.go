@@ -7,6 +7,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/node/version"
 )
 
@@ -16,7 +17,7 @@ func lostWritesLesson() kit.Exercise {
 		ID:       "sentinel/lost-writes",
 		Since:    version.Redis70,
 		After:    []string{"sentinel/failover", "sentinel/old-master"},
-		Needs:    []lab.Capability{lab.CanFault},
+		Needs:    []backend.Capability{backend.CanFault},
 		Topology: threeWithFastRetryTopology,
 		Begin:    shortenInfoPeriod,
 		Steps: []kit.Step{

@@ -6,6 +6,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // majorityLesson: of three sentinels one may fail, but not two.
@@ -36,7 +37,7 @@ func majorityLesson() kit.Exercise {
 					expectMasterFlagged(sentinel1, "s_down").For(51),
 					expectNoFailover(5*time.Minute, 2500*time.Millisecond, matchMasterEvent(sentinel1, "+sdown")).For(51),
 					expectMasterNotFlagged(sentinel1, "o_down").For(51),
-					expectFailoverBlockedBy(sentinel1, lab.RuleNotAgreed).For(51),
+					expectFailoverBlockedBy(sentinel1, view.RuleNotAgreed).For(51),
 					expectCkquorumFails(sentinel1, lab.MyMaster, 1, noQuorumReply, noMajorityReply).For(51),
 				},
 			},

@@ -6,6 +6,8 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 )
 
 // knownSentinelsLesson: the majority is counted from all known sentinels, not only from the running ones.
@@ -13,7 +15,7 @@ func knownSentinelsLesson() kit.Exercise {
 	return withLessonDefaults(kit.Exercise{
 		ID: "sentinel/known-sentinels", Items: []int{286},
 		After:    []string{"sentinel/two-thresholds"},
-		Needs:    []lab.Capability{lab.CanFault},
+		Needs:    []backend.Capability{backend.CanFault},
 		Topology: func() lab.Topology { return quorumTopology(4, 2, 2) },
 		Steps: []kit.Step{
 			{
@@ -31,7 +33,7 @@ func knownSentinelsLesson() kit.Exercise {
 					expectEventReported("", "+try-failover").For(286),
 					expectNoFailover(2*time.Minute, 2500*time.Millisecond, matchEvent("", "+try-failover")).For(286),
 					expectCkquorumFails(sentinel1, lab.MyMaster, 2, noMajorityReply).For(286),
-					expectFailoverBlockedBy(sentinel1, lab.RuleNoMajority).For(286),
+					expectFailoverBlockedBy(sentinel1, view.RuleNoMajority).For(286),
 				},
 			},
 			{

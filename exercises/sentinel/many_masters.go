@@ -8,6 +8,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 // secondMaster is the name of a second master beside "mymaster". It is node-3, and node-4 is its replica.
@@ -60,11 +61,11 @@ func manyMastersLesson() kit.Exercise {
 func twoMastersTopology() lab.Topology {
 	t := lab.OneToMany(1)
 	t.Name = "two masters"
-	t.Nodes = append(t.Nodes, lab.NodeSpec{ID: node3}, lab.NodeSpec{ID: node4, Follows: node3})
+	t.Nodes = append(t.Nodes, backend.NodeSpec{ID: node3}, backend.NodeSpec{ID: node4, Follows: node3})
 	return t.WithSentinels(3,
-		lab.Watch{Name: secondMaster, Master: node3, Quorum: 2,
-			Settings: timeoutDirectives(lab.Directive{Name: "failover-timeout", Value: shortFailoverTimeout})},
-		lab.Watch{Name: lab.MyMaster, Master: node1, Quorum: 2, Settings: timeoutDirectives()}, // the last watch sets {val:failover-timeout}
+		backend.Watch{Name: secondMaster, Master: node3, Quorum: 2,
+			Settings: timeoutDirectives(backend.Directive{Name: "failover-timeout", Value: shortFailoverTimeout})},
+		backend.Watch{Name: lab.MyMaster, Master: node1, Quorum: 2, Settings: timeoutDirectives()}, // the last watch sets {val:failover-timeout}
 	).WithSplitPorts(firstDataPort, firstSentinelPort)
 }
 

@@ -7,6 +7,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/node/version"
 )
 
@@ -65,7 +66,7 @@ func moveReplica(ctx context.Context, r *kit.Run) error {
 	if err := r.Lab.MustNode(node3).Kill(); err != nil {
 		return err
 	}
-	_, err := r.Lab.AddNode(ctx, lab.NodeSpec{ID: movedReplica, Follows: node1})
+	_, err := r.Lab.AddNode(ctx, backend.NodeSpec{ID: movedReplica, Follows: node1})
 	return err
 }
 

@@ -7,7 +7,8 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 )
 
 // oDownLesson: the difference between one sentinel's opinion and the agreement of enough sentinels.
@@ -15,7 +16,7 @@ func oDownLesson() kit.Exercise {
 	return withLessonDefaults(kit.Exercise{
 		ID: "sentinel/o-down", Items: []int{213, 221, 289},
 		After:    []string{"sentinel/failover"},
-		Needs:    []lab.Capability{lab.CanFault},
+		Needs:    []backend.Capability{backend.CanFault},
 		Topology: classicTopology,
 		Steps: []kit.Step{
 			{
@@ -30,7 +31,7 @@ func oDownLesson() kit.Exercise {
 					expectMasterFlagged(sentinel1, "s_down").For(221),
 					expectReplicaDownOnly().For(221),
 					expectDownOpinion(sentinel1, true).For(221), expectDownOpinion(sentinel2, false).For(221), expectDownOpinion(sentinel3, false).For(221),
-					expectFailoverBlockedBy(sentinel1, lab.RuleNotAgreed).For(213, 289),
+					expectFailoverBlockedBy(sentinel1, view.RuleNotAgreed).For(213, 289),
 					expectNoFailover(2*time.Minute, time.Second, matchMasterEvent(sentinel1, "+sdown")).For(221, 289),
 				},
 			},

@@ -9,6 +9,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 // maxSentinels is the last row of the table that shows how many sentinels may fail.
@@ -42,13 +43,13 @@ func masterNameForCount(n int) string { return fmt.Sprintf("of-%d", n) }
 func namePerSentinelCountTopology() lab.Topology {
 	t := lab.Single()
 	for i := 1; i <= maxSentinels; i++ {
-		var names []lab.Watch
+		var names []backend.Watch
 		for n := i; n <= maxSentinels; n++ {
-			names = append(names, lab.Watch{
+			names = append(names, backend.Watch{
 				Name: masterNameForCount(n), Master: node1, Quorum: 1,
 				// Sentinels detect dead sentinels with the same limit as dead masters. This lesson doesn't depend on it,
 				// so it is short.
-				Settings: []lab.Directive{{Name: "down-after-milliseconds", Value: "1000"}},
+				Settings: []backend.Directive{{Name: "down-after-milliseconds", Value: "1000"}},
 			})
 		}
 		t = t.WithSentinels(1, names...)

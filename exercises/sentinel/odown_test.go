@@ -7,6 +7,7 @@ import (
 
 	"redislab/exercises/sentinel"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // Only the +odown about the right master and of the latest attempt to replace it tells how many sentinels agreed.
@@ -23,10 +24,10 @@ func TestOdownAtAttempt(t *testing.T) {
 		{"the master only seemed down", []string{"s2 +odown 9001 2/2", "s2 -odown 9001", "s1 +odown 9001 3/2", "s1 +try-failover 9001"}, []string{"s1 3/2"}},
 		{"an earlier attempt", []string{"s1 +odown 9001 2/2", "s1 +try-failover 9001", "s1 -odown 9001", "s2 +odown 9001 3/2", "s2 +try-failover 9001"}, []string{"s2 3/2"}},
 	} {
-		var events []lab.Event
+		var events []view.Event
 		for _, line := range tt.events {
 			w := append(strings.Fields(line), "")
-			events = append(events, lab.Event{Kind: lab.EventSentinel, Node: w[0],
+			events = append(events, view.Event{Kind: lab.EventSentinel, Node: w[0],
 				Fields: map[string]string{"name": w[1], "role": "master", "addr": "127.0.0.1:" + w[2], "payload": w[3]}})
 		}
 		var got []string

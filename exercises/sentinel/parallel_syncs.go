@@ -8,6 +8,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // parallelSyncsLesson: how many replicas switch to the new master at the same time.
@@ -53,7 +54,7 @@ func readResyncStats(r *kit.Run) resyncStats {
 	var out resyncStats
 	var first time.Time
 	under := map[string]bool{}
-	for _, e := range expect.Events(r, func(e lab.Event) bool { return e.Node == sentinel1 }) {
+	for _, e := range expect.Events(r, func(e view.Event) bool { return e.Node == sentinel1 }) {
 		switch e.Fields["name"] {
 		case "+slave-reconf-sent":
 			if first.IsZero() {

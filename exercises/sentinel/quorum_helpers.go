@@ -7,6 +7,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 // Some lessons have more sentinels than the usual three.
@@ -22,9 +23,9 @@ const shortFailoverTimeout = "3000"
 
 // quorumTopology returns a master with replicas and with sentinels whose quorum can differ from their majority.
 func quorumTopology(sentinels, quorum, replicas int) lab.Topology {
-	t := lab.OneToMany(replicas).WithSentinels(sentinels, lab.Watch{
+	t := lab.OneToMany(replicas).WithSentinels(sentinels, backend.Watch{
 		Name: lab.MyMaster, Master: node1, Quorum: quorum,
-		Settings: timeoutDirectives(lab.Directive{Name: "failover-timeout", Value: shortFailoverTimeout}),
+		Settings: timeoutDirectives(backend.Directive{Name: "failover-timeout", Value: shortFailoverTimeout}),
 	})
 	t.Name = "sentinel"
 	return t.WithSplitPorts(firstDataPort, firstSentinelPort)

@@ -8,15 +8,16 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 // sDownLesson: what happens if sentinels miss a replica, and if only one sentinel misses the master.
 func sDownLesson() kit.Exercise {
 	return withLessonDefaults(kit.Exercise{
 		ID: "sentinel/s-down", Items: []int{279, 290},
-		After: []string{"sentinel/valid-replies"}, Needs: []lab.Capability{lab.CanPause},
+		After: []string{"sentinel/valid-replies"}, Needs: []backend.Capability{backend.CanPause},
 		Topology: func() lab.Topology { // the master is paused for as long as the learner reads; replicas that had lost it for too long would not be promoted
-			return classicTopology().With(lab.Directive{Name: "repl-timeout", Value: "86400"})
+			return classicTopology().With(backend.Directive{Name: "repl-timeout", Value: "86400"})
 		},
 		Steps: []kit.Step{
 			{

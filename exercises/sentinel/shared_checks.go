@@ -15,6 +15,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/config/confline"
 )
 
@@ -91,7 +92,7 @@ func expectMasterFlag(sentinel, name, has, lacks string) kit.Check {
 func mastersBySentinel(ctx context.Context, r *kit.Run) (map[string]string, error) {
 	out := map[string]string{}
 	for _, s := range r.Lab.Sentinels() {
-		if s.State() != lab.StateUp {
+		if s.State() != view.StateUp {
 			continue
 		}
 		id, err := expect.ReportedMaster(ctx, r, s.ID(), lab.MyMaster)

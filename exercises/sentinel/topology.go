@@ -9,6 +9,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 // The nodes of most lessons.
@@ -39,10 +40,10 @@ func timeoutSettings() []timeoutSetting {
 }
 
 // timeoutDirectives returns the limits of the source documents, followed by more.
-func timeoutDirectives(more ...lab.Directive) []lab.Directive {
-	out := []lab.Directive{{Name: "parallel-syncs", Value: "1"}}
+func timeoutDirectives(more ...backend.Directive) []backend.Directive {
+	out := []backend.Directive{{Name: "parallel-syncs", Value: "1"}}
 	for _, l := range timeoutSettings() {
-		out = append(out, lab.Directive{Name: l.name, Value: l.realMs})
+		out = append(out, backend.Directive{Name: l.name, Value: l.realMs})
 	}
 	return append(out, more...)
 }

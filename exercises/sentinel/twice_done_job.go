@@ -6,7 +6,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/node/version"
 )
 
@@ -18,7 +18,7 @@ func duplicateJobLesson() kit.Exercise {
 		ID:       "sentinel/twice-done",
 		Since:    version.Redis70,
 		After:    []string{"sentinel/two-holders"},
-		Needs:    []lab.Capability{lab.CanFault},
+		Needs:    []backend.Capability{backend.CanFault},
 		Topology: oneReplicaTopology,
 		Begin:    shortenInfoPeriod,
 		Steps: []kit.Step{

@@ -6,6 +6,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/node/version"
 )
 
@@ -25,7 +26,7 @@ func twoLockHoldersLesson() kit.Exercise {
 		ID:       "sentinel/two-holders",
 		Since:    version.Redis70,
 		After:    []string{"sentinel/lost-writes"},
-		Needs:    []lab.Capability{lab.CanFault},
+		Needs:    []backend.Capability{backend.CanFault},
 		Topology: oneReplicaTopology,
 		Begin:    shortenInfoPeriod,
 		Steps: []kit.Step{

@@ -6,6 +6,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // quorumVersusMajorityLesson: the quorum decides whether the master is down, and the majority decides who may
@@ -33,7 +34,7 @@ func quorumVersusMajorityLesson() kit.Exercise {
 					expectCkquorumFails(sentinel1, lab.MyMaster, 4, noQuorumReply).For(223),
 					expect.LostAfter(expectNoFailover(3*time.Minute, 2*time.Second, matchMasterEvent(sentinel4, "+sdown")), matchEvent("", "+elected-leader")).For(223),
 					expectMasterNotFlagged(sentinel1, "o_down").For(223),
-					expectFailoverBlockedBy(sentinel1, lab.RuleNotAgreed).For(223),
+					expectFailoverBlockedBy(sentinel1, view.RuleNotAgreed).For(223),
 				},
 			},
 			{
@@ -56,7 +57,7 @@ func quorumVersusMajorityLesson() kit.Exercise {
 					expectODownReached(sentinel1, "{val:new-master}", "#quorum 2/2").For(223),
 					expectEventReported("", "+try-failover").For(223),
 					expectNoFailover(2*time.Minute, 2500*time.Millisecond, matchEvent("", "+try-failover")).For(223),
-					expectFailoverBlockedBy(sentinel1, lab.RuleNoMajority).For(223),
+					expectFailoverBlockedBy(sentinel1, view.RuleNoMajority).For(223),
 					expectCkquorumFails(sentinel1, lab.MyMaster, 2, noMajorityReply).For(223),
 				},
 			},

@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 // votesLesson: an election that nobody wins, the next attempt, and how a sentinel gives its vote.
@@ -69,7 +70,7 @@ func oneCandidateTopology() lab.Topology {
 		case n.ID == sentinel1:
 			n.Watches[0].Quorum = 1
 		case n.Sentinel:
-			n.Watches[0].Settings = []lab.Directive{
+			n.Watches[0].Settings = []backend.Directive{
 				{Name: "down-after-milliseconds", Value: "3600000"}, {Name: "failover-timeout", Value: "180000"},
 				{Name: "leader-epoch", Value: "1"},
 			}

@@ -6,6 +6,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/node/event"
 )
 
@@ -14,7 +15,7 @@ func waitIsNoPromiseLesson() kit.Exercise {
 	return withLessonDefaults(kit.Exercise{
 		ID: "sentinel/wait", Items: []int{338},
 		After:    []string{"sentinel/bounded-loss"},
-		Needs:    []lab.Capability{lab.CanFault},
+		Needs:    []backend.Capability{backend.CanFault},
 		Topology: minReplicasTopology,
 		Steps: []kit.Step{
 			{

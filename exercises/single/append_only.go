@@ -7,6 +7,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 const (
@@ -20,9 +21,9 @@ func appendOnlyLesson() kit.Exercise {
 		ID: "single/append-only", Chapter: chapterID, Items: []int{127},
 		After: []string{"single/own-files"},
 		Topology: func() lab.Topology {
-			return lab.Topology{Name: "with-and-without-log", Nodes: []lab.NodeSpec{
-				{ID: "blue", Directives: []lab.Directive{{Name: "appendonly", Value: "yes"}}},
-				{ID: "green", Directives: []lab.Directive{{Name: "save", Value: `""`}}}, // by default it would save after an hour
+			return lab.Topology{Name: "with-and-without-log", Nodes: []backend.NodeSpec{
+				{ID: "blue", Directives: []backend.Directive{{Name: "appendonly", Value: "yes"}}},
+				{ID: "green", Directives: []backend.Directive{{Name: "save", Value: `""`}}}, // by default it would save after an hour
 			}}
 		},
 		Steps: []kit.Step{

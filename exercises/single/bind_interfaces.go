@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/node/syserr"
 )
 
@@ -23,7 +24,7 @@ func bindLesson() kit.Exercise {
 	return kit.Exercise{
 		ID: "single/bind", Chapter: chapterID, Items: []int{10},
 		After:    []string{"single/first-node"},
-		Topology: lab.Single, Needs: []lab.Capability{lab.CanHosts},
+		Topology: lab.Single, Needs: []backend.Capability{backend.CanHosts},
 		Steps: []kit.Step{
 			{
 				Name: "one",

@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/node/version"
 )
 
@@ -19,7 +20,7 @@ func separateFilesLesson() kit.Exercise {
 		ID: "single/own-files", Chapter: chapterID, Items: []int{3},
 		Since:    version.Redis70,
 		After:    []string{"single/rdb-compression"},
-		Needs:    []lab.Capability{lab.CanShareFiles},
+		Needs:    []backend.Capability{backend.CanShareFiles},
 		Topology: twoStandaloneTopology,
 		Steps: []kit.Step{
 			{
@@ -71,10 +72,10 @@ func separateFilesLesson() kit.Exercise {
 }
 
 func twoStandaloneTopology() lab.Topology {
-	own := func(file string) []lab.Directive {
-		return []lab.Directive{{Name: "dbfilename", Value: file}, {Name: "enable-protected-configs", Value: "yes"}}
+	own := func(file string) []backend.Directive {
+		return []backend.Directive{{Name: "dbfilename", Value: file}, {Name: "enable-protected-configs", Value: "yes"}}
 	}
-	return lab.Topology{Name: "two-alone", Nodes: []lab.NodeSpec{
+	return lab.Topology{Name: "two-alone", Nodes: []backend.NodeSpec{
 		{ID: "blue", Directives: own("dump-8001.rdb")},
 		{ID: "green", Directives: own("dump-8002.rdb")},
 	}}

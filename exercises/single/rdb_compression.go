@@ -12,6 +12,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 const (
@@ -28,7 +29,7 @@ func rdbCompressionLesson() kit.Exercise {
 		ID: "single/rdb-compression", Chapter: chapterID, Items: []int{4},
 		After: []string{"single/first-node"},
 		Topology: func() lab.Topology { // by default it would save after five minutes
-			return lab.Single().With(lab.Directive{Name: "save", Value: `""`})
+			return lab.Single().With(backend.Directive{Name: "save", Value: `""`})
 		},
 		Steps: []kit.Step{
 			{

@@ -19,7 +19,7 @@ import (
 	"redislab/docker"
 	"redislab/exercises/kit"
 	"redislab/exercises/own"
-	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/lab/proc"
 	"redislab/lab/say"
@@ -47,10 +47,10 @@ func Run(t *testing.T, lessons []kit.Exercise, judge kit.Judge) kit.Answers {
 		}
 	}
 	if IsSimulated() {
-		return judge.TestSimIn(t, func(testing.TB) lab.Backend { return inproc.Sim() }, lessons, kit.Do)
+		return judge.TestSimIn(t, func(testing.TB) backend.Backend { return inproc.Sim() }, lessons, kit.Do)
 	}
 	name := os.Getenv(BackendVariable)
-	open := func(t testing.TB) lab.Backend {
+	open := func(t testing.TB) backend.Backend {
 		t.Helper()
 		b, err := openBackend(t.Context(), name)
 		if err != nil {
@@ -92,7 +92,7 @@ func RunFolder(t *testing.T, dir string) {
 	}
 }
 
-func openBackend(ctx context.Context, name string) (lab.Backend, error) {
+func openBackend(ctx context.Context, name string) (backend.Backend, error) {
 	switch name {
 	case "inproc":
 		return inproc.New(), nil

@@ -7,6 +7,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 // The slot that is half moved, and its keys.
@@ -67,7 +68,7 @@ func expectNoOpenSlot(node string) kit.Check {
 
 // noValidityLimitTopology returns a cluster whose replicas can be elected at any time: the learner needs minutes to find the cause, and by default
 // a replica's data would be too old after half a minute.
-func noValidityLimitTopology(settings ...lab.Directive) lab.Topology {
+func noValidityLimitTopology(settings ...backend.Directive) lab.Topology {
 	return lab.Cluster(3, 1, shortNodeTimeout, lab.Set("cluster-replica-validity-factor", "0")).With(settings...)
 }
 

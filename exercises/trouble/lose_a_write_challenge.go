@@ -7,19 +7,21 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 	"redislab/node/event"
 )
 
 // loseAWriteChallenge turns the roles around: nothing is broken, and the learner looks for the fault that loses a write.
 func loseAWriteChallenge() kit.Exercise {
 	guarded := sentinelTopology(3, 2).With(lab.Set("appendonly", "yes"), lab.Set("min-replicas-to-write", "1"), lab.Set("min-replicas-max-lag", "3"))
-	startWriting := func(_ context.Context, r *kit.Run) error { return r.Lab.Load(lab.LoadWrites, 20) }
+	startWriting := func(_ context.Context, r *kit.Run) error { return r.Lab.Load(view.LoadWrites, 20) }
 	ex := newChallenge("lose-a-write", guarded, expect.Sequence(startWriting, awaitChecks(expectWritesAcknowledged())), kit.Step{
 		Commands: []kit.Cmd{kit.AtLab("isolate master")},
 		Checks:   []kit.Check{expectLostByAFault()},
 		Pitfalls: []kit.Pitfall{{Name: "delete", Fatal: true, Commands: []kit.Cmd{kit.At(node1, "FLUSHALL")}}},
 	})
-	ex.Needs, ex.Searchable = []lab.Capability{lab.CanFault}, true
+	ex.Needs, ex.Searchable = []backend.Capability{backend.CanFault}, true
 	return ex
 }
 
@@ -45,7 +47,7 @@ func expectLostByAFault() kit.Check {
 		if writes.Lost == 0 {
 			return seen, r.Errorf("all writes are there", "所有写入都还在")
 		}
-		broken := slices.ContainsFunc(r.Events(), func(e lab.Event) bool {
+		broken := slices.ContainsFunc(r.Events(), func(e view.Event) bool {
 			return e.Kind == lab.EventKilled || e.Kind == lab.EventStopped || e.Kind == event.Sentinel && e.Fields["name"] == "+promoted-slave"
 		})
 		return seen, expect.ErrorIf(r, !broken, "they were deleted: no master has ended or been replaced", "它们是被删除的：没有主节点退出或被取代")
@@ -57,7 +59,7 @@ func expectLostByAFault() kit.Check {
 }
 
 // isFaultOrFailover reports whether an event is a fault or the beginning of a failover.
-func isFaultOrFailover(e lab.Event) bool {
+func isFaultOrFailover(e view.Event) bool {
 	faults := []string{lab.EventKilled, lab.EventStopped, lab.EventPaused, lab.EventFault}
 	return slices.Contains(faults, e.Kind) || e.Kind == event.Sentinel && e.Fields["name"] == "+try-failover"
 }

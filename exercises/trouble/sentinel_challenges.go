@@ -9,6 +9,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 func sentinelTopology(count, replicas int) lab.Topology {
@@ -44,7 +45,7 @@ func noCandidateChallenge() kit.Exercise {
 		kit.Lines(commandOnAllNodes("CONFIG SET replica-priority 0", node2, node3)...),
 		awaitChecks(checkOnEachNode(func(s string) kit.Check {
 			return sentinelkit.BothReplicas(s, "may promote no replica", "不能提升任何从节点",
-				func(n lab.SeenNode) bool { return n.Priority == 0 })
+				func(n view.SeenNode) bool { return n.Priority == 0 })
 		}, sentinel1, sentinel2, sentinel3)...),
 		killMaster(),
 	)
@@ -68,7 +69,7 @@ func wrongAnnouncedAddressChallenge() kit.Exercise {
 		kit.Lines(commandOnAllNodes(sentinelResetCommand, sentinel1, sentinel2, sentinel3)...), // the sentinels also remember the replicas' real addresses, and never forget them on their own
 		awaitChecks(checkOnEachNode(func(s string) kit.Check {
 			return sentinelkit.BothReplicas(s, "reaches no replica", "连不上任何从节点",
-				func(n lab.SeenNode) bool { return n.SDown })
+				func(n view.SeenNode) bool { return n.SDown })
 		}, sentinel1, sentinel2, sentinel3)...),
 	)
 	return newChallenge("nobody-there", sentinelTopology(3, 2), fault, kit.Step{

@@ -7,6 +7,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/version"
 )
 
@@ -64,7 +65,7 @@ func coordinatedLesson() kit.Exercise {
 				Checks: []kit.Check{
 					expect.Down(sentinel2), expect.Down(sentinel3),
 					expect.Event(sentinel1+" gives up: nobody has elected it", sentinel1+" 放弃了：它没有当选",
-						func(e lab.Event) bool {
+						func(e view.Event) bool {
 							return e.Node == sentinel1 && e.Fields["name"] == "-failover-abort-not-elected"
 						}).In(failoverWithin),
 					expect.Role(node1, "master"),

@@ -13,6 +13,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/node/version"
 )
 
@@ -47,7 +48,7 @@ func twoConnectionsLesson() kit.Exercise {
 		}
 	}
 	return kit.Exercise{
-		ID: "versions/two-connections", Chapter: chapterID, Since: version.Redis80, Needs: []lab.Capability{lab.CanRealRedis},
+		ID: "versions/two-connections", Chapter: chapterID, Since: version.Redis80, Needs: []backend.Capability{backend.CanRealRedis},
 		Because: kit.T("only real Redis has repl-rdb-channel. Use: redislab --backend redis --server PATH versions/two-connections",
 			"只有真实的 Redis 才有 repl-rdb-channel。请运行：redislab --backend redis --server PATH versions/two-connections"),
 		After: []string{"replication/full-sync", "operations/limits"},

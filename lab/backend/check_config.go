@@ -10,8 +10,5 @@ type ConfigChecker interface {
 	Backend
 	// CheckConfig returns an error for each line that keeps a server of this version from starting. It opens no file, and doesn't judge
 	// what depends on the machine or the build, such as includes and modules.
-	CheckConfig(v version.Version, isSentinel bool, lines []string) []ConfigError
+	CheckConfig(v version.Version, isSentinel bool, lines []string) []view.ConfigError
 }
-
-// ConfigError is a line of a configuration that a server refuses.
-type ConfigError = view.ConfigError

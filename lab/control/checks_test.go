@@ -12,6 +12,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/control"
 	"redislab/lab/verdict"
+	"redislab/lab/view"
 )
 
 func summarize(c control.Checks) string {
@@ -175,7 +176,7 @@ func TestInspectOnlyReads(t *testing.T) {
 func TestResetsRepairOnlyIfReadingCantJudge(t *testing.T) {
 	a := serve(t, "single", control.Options{KeepChecks: true, ReadsFirst: true})
 	a.do("acked lost", "reset")
-	if slices.ContainsFunc(a.lab.Events(), func(e lab.Event) bool { return e.Kind == lab.EventSettling }) {
+	if slices.ContainsFunc(a.lab.Events(), func(e view.Event) bool { return e.Kind == lab.EventSettling }) {
 		t.Error("the lab has settled, want no repair")
 	}
 	a.do("@node-1 SET k v", "acked k", "kill node-1", "reset", "reset")
@@ -193,7 +194,7 @@ func TestRefusedResetRepairsAndHidesNothing(t *testing.T) {
 	if _, r := a.post("reset"); !strings.Contains(r.Error, "would delete the data") {
 		t.Fatalf("reset = %+v, want a refusal", r)
 	}
-	if got := a.lab.MustNode("node-1").State(); got != lab.StateKilled {
+	if got := a.lab.MustNode("node-1").State(); got != view.StateKilled {
 		t.Errorf("node-1 is %s, want killed", got)
 	}
 	if _, r := a.post("check"); len(r.Checks.Slips) != 1 {

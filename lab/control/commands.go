@@ -15,6 +15,7 @@ import (
 	"redislab/lab/internal/spelling"
 	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
+	"redislab/lab/view"
 	"redislab/node/resp"
 )
 
@@ -148,7 +149,7 @@ func (s *Server) sendToNode(ctx context.Context, name string, command []string) 
 	conn := adminConn(s.lab, n) // not shared, since SELECT or SUBSCRIBE would change it
 	defer conn.Close()
 	line := strings.Join(lists.Map(command, resp.Word), " ")
-	server := fault.Server{IsSentinel: n.Spec().Sentinel, IsUp: n.State() == lab.StateUp, Connect: func() *adminconn.Conn { return adminConn(s.lab, n) }}
+	server := fault.Server{IsSentinel: n.Spec().Sentinel, IsUp: n.State() == view.StateUp, Connect: func() *adminconn.Conn { return adminConn(s.lab, n) }}
 	effect := fault.Watch(ctx, [][]string{{line}}, []fault.Server{server})
 	replies, err := conn.Do(ctx, command)
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 	"redislab/lab/internal/history"
 	"redislab/lab/internal/lists"
 	"redislab/lab/say"
+	"redislab/lab/view"
 	"redislab/node/resp"
 )
 
@@ -78,15 +79,15 @@ func errCouldBeLost(reasons []say.Text) error {
 		"它们仍可能丢失（%s）；请在测试结束时发送 check", why)
 }
 
-func allSlotsAt(master string) []lab.Owned {
-	return []lab.Owned{{Slots: lab.Slots{Last: lab.SlotCount - 1}, Node: master}}
+func allSlotsAt(master string) []view.Owned {
+	return []view.Owned{{Slots: view.Slots{Last: view.SlotCount - 1}, Node: master}}
 }
 
 // missingAt returns the writes that the owners of their slots don't have in database 0.
-func (s *Server) missingAt(ctx context.Context, owners []lab.Owned, writes []history.Write) ([]string, error) {
+func (s *Server) missingAt(ctx context.Context, owners []view.Owned, writes []history.Write) ([]string, error) {
 	return history.Missing(writes, func(w history.Write) (bool, error) {
-		slot := lab.SlotOf(w[0])
-		i := slices.IndexFunc(owners, func(o lab.Owned) bool { return o.First <= slot && slot <= o.Last })
+		slot := view.SlotOf(w[0])
+		i := slices.IndexFunc(owners, func(o view.Owned) bool { return o.First <= slot && slot <= o.Last })
 		if i < 0 || s.lab.Node(owners[i].Node) == nil {
 			return false, say.Errorf("slot %d has no master now", "槽 %d 现在没有主节点", slot)
 		}

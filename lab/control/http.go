@@ -17,6 +17,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/say"
 	"redislab/lab/secret"
+	"redislab/lab/view"
 )
 
 // Reply is the JSON that answers a command, and any request that fails.
@@ -128,7 +129,7 @@ func (s *Server) serveCommand(w http.ResponseWriter, r *http.Request) (Reply, er
 
 // view returns the lab's view with the addresses of [Server.Info], and without the process ID of nodes that run in this process: killing it
 // would end the lab.
-func (s *Server) view(ctx context.Context) lab.View {
+func (s *Server) view(ctx context.Context) view.View {
 	v := s.lab.View(ctx)
 	for i := range v.Nodes {
 		n := &v.Nodes[i]
@@ -159,7 +160,7 @@ func (s *Server) serveEvents(w http.ResponseWriter, r *http.Request) (err error)
 	defer cancel()
 	defer context.AfterFunc(r.Context(), cancel)()
 	encoder := newEncoder(w)
-	write := func(e lab.Event) {
+	write := func(e view.Event) {
 		if e.Seq > last {
 			last, _ = e.Seq, encoder.Encode(e) // a client that is gone ends the request's context
 		}

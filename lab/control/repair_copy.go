@@ -10,6 +10,7 @@ import (
 	"redislab/lab/internal/holdings"
 	"redislab/lab/internal/keptdir"
 	"redislab/lab/say"
+	"redislab/lab/view"
 )
 
 // repairAndFind is settleAndFind, but keeps a copy of a kept folder's data if the repair may have erased some of it.
@@ -38,13 +39,15 @@ func (s *Server) repairAndFind(ctx context.Context, writes []history.Write) ([]s
 	return lost, errors.Join(err, repair.Keep())
 }
 
-func hasEnded(n *lab.Node) bool { return n.State() == lab.StateKilled || n.State() == lab.StateStopped }
+func hasEnded(n *lab.Node) bool {
+	return n.State() == view.StateKilled || n.State() == view.StateStopped
+}
 
 // needsRepair reports whether settling may do more than wait. Faults of clients don't count: they keep no node from
 // copying another. A replica without its link does, since a full disk may be all that keeps it from a full resync.
 func needsRepair(ctx context.Context, l *lab.Lab) bool {
 	v, risks := l.DataRisks(ctx)
-	isOutOfSync := func(n lab.NodeView) bool { return n.Role == lab.Replica && n.LinkStatus != "up" }
+	isOutOfSync := func(n view.NodeView) bool { return n.Role == view.Replica && n.LinkStatus != "up" }
 	if slices.ContainsFunc(l.Nodes(), hasEnded) || slices.ContainsFunc(v.Nodes, isOutOfSync) {
 		return true
 	}

@@ -10,6 +10,7 @@ import (
 	"redislab/lab/control"
 	"redislab/lab/internal/testkit"
 	"redislab/lab/verdict"
+	"redislab/lab/view"
 )
 
 func TestCheckKeepsACopyOnlyIfItsRepairLosesData(t *testing.T) {
@@ -55,5 +56,5 @@ func TestCheckRepairsNothingWithoutItsCopy(t *testing.T) {
 	c, err := a.Check(t.Context())
 	testkit.Match(t, "Check", err, "…nothing was repaired, because the lab can't copy its data first…")
 	testkit.Equal(t, "the verdict", c.Verdict, verdict.NotJudged)
-	testkit.Equal(t, "node-1", a.lab.MustNode("node-1").State(), lab.StateKilled)
+	testkit.Equal(t, "node-1", a.lab.MustNode("node-1").State(), view.StateKilled)
 }

@@ -17,6 +17,7 @@ import (
 	"redislab/lab/internal/gateway"
 	"redislab/lab/netfault"
 	"redislab/lab/say"
+	"redislab/lab/view"
 )
 
 // Options adjust a server. The zero value listens on a free port on loopback, with a random secret.
@@ -185,7 +186,7 @@ func (s *Server) gatewayFor(client string) (*gateway.Gateway, error) {
 	cfg.OnSilentSend = s.noteContact
 	for _, n := range s.lab.Nodes() {
 		cfg.Nodes = append(cfg.Nodes, gateway.Node{ID: n.ID(), Addr: n.Addr, IsSentinel: n.Spec().Sentinel, IsRunning: func() bool {
-			return n.State() == lab.StateUp || n.State() == lab.StatePaused || s.opts.WatchFaults && !s.MetFault()
+			return n.State() == view.StateUp || n.State() == view.StatePaused || s.opts.WatchFaults && !s.MetFault()
 		}})
 	}
 	if addr := s.lab.EndpointAddr(); addr != "" {

@@ -17,6 +17,7 @@ import (
 	"redislab/lab/control"
 	"redislab/lab/inproc"
 	"redislab/lab/verdict"
+	"redislab/lab/view"
 )
 
 func TestMain(m *testing.M) {
@@ -171,7 +172,7 @@ func TestRefusedRequestsChangeNothing(t *testing.T) {
 			t.Errorf("%s: got %d %+v, want %d with a reason", name, response.StatusCode, r, c.status)
 		}
 	}
-	if state, lines := a.lab.MustNode("node-1").State(), a.lab.Scenario().Lines; state != lab.StateUp || len(lines) > 0 {
+	if state, lines := a.lab.MustNode("node-1").State(), a.lab.Scenario().Lines; state != view.StateUp || len(lines) > 0 {
 		t.Errorf("node-1 is %s after %v, want up and untouched", state, lines)
 	}
 	if _, err := control.Serve(a.lab, control.Options{Secret: "short"}); err == nil {
@@ -204,7 +205,7 @@ func TestEventsAreFollowed(t *testing.T) {
 	lines := bufio.NewScanner(a.request("GET", fmt.Sprint(a.url, "/events?follow&after=", after), "").Body)
 	a.do("kill node-1")
 	for lines.Scan() {
-		var e lab.Event
+		var e view.Event
 		if after++; json.Unmarshal(lines.Bytes(), &e) != nil || e.Seq != after {
 			t.Fatalf("got %s, want event %d", lines.Text(), after)
 		}
@@ -263,7 +264,7 @@ func TestRecoveryRepairsNothingAndNeedsProof(t *testing.T) {
 	// With one replica, a busy machine can't cause a second failover.
 	a := serve(t, "sentinel:3,1 down-after-milliseconds=1000 failover-timeout=2000", control.Options{})
 	a.do("works mail", "kill master", "speed 20", "recovers jobs 1h", "works jobs", "check", "recovers mail 1h")
-	if state, master := a.lab.MustNode("node-1").State(), a.do("find master").Answer; state != lab.StateKilled || master == "node-1" {
+	if state, master := a.lab.MustNode("node-1").State(), a.do("find master").Answer; state != view.StateKilled || master == "node-1" {
 		t.Errorf("node-1 is %s and the master is %v, want it killed and replaced", state, master)
 	}
 	if _, r := a.post("check"); r.Error != "mail has not worked again" {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/evidence"
 	"redislab/lab/internal/kinds"
 	"redislab/lab/view"
@@ -57,12 +58,12 @@ type incidentKind struct {
 const restarted = "-restarted"
 
 func incidentKinds() []incidentKind {
-	seeded := func(n, replicas, quorum int, settings ...lab.Directive) lab.Topology {
-		return lab.Sentinel(n, replicas, append([]lab.Directive{
+	seeded := func(n, replicas, quorum int, settings ...backend.Directive) lab.Topology {
+		return lab.Sentinel(n, replicas, append([]backend.Directive{
 			lab.Set("down-after-milliseconds", "2000"), lab.Set("failover-timeout", "4000"), lab.Set("quorum", fmt.Sprint(quorum)),
 		}, settings...)...)
 	}
-	sentinels := func(n, replicas, quorum int, settings ...lab.Directive) lab.Topology {
+	sentinels := func(n, replicas, quorum int, settings ...backend.Directive) lab.Topology {
 		return seeded(n, replicas, quorum, settings...).Unassembled()
 	}
 	cluster := func(replicas int) lab.Topology {
@@ -213,7 +214,7 @@ func (p *player) block(rule string) {
 
 func (p *player) awaitAbort(reason string, count int) {
 	p.until(func(view.View) bool {
-		isOther := func(e lab.Event) bool { return e.Fields["name"] != "-failover-abort-"+reason }
+		isOther := func(e view.Event) bool { return e.Fields["name"] != "-failover-abort-"+reason }
 		return len(slices.DeleteFunc(slices.Clone(p.Events()), isOther)) >= count
 	})
 }
@@ -364,7 +365,7 @@ func (p *player) raiseQuorum() {
 var pathPattern = regexp.MustCompile(`(?m)^(dir|logfile|pidfile) .*\n`)
 
 // playIncident returns the files as they are at the end of the incident.
-func playIncident(t *testing.T, kind incidentKind, backend lab.Backend, seed uint64) incident {
+func playIncident(t *testing.T, kind incidentKind, backend backend.Backend, seed uint64) incident {
 	l, err := lab.Start(t.Context(), kind.topology, backend)
 	p := player{T: t, Lab: l, random: rand.New(rand.NewPCG(seed, 0))}
 	p.must(err)

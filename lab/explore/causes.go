@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/internal/history"
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/story"
@@ -104,7 +105,7 @@ func (r runRecord) findLostInFailover(about commandFilter) *finding {
 			"程序发送了 WAIT。但它必须等待所有从节点、检查回复，并且使用写入的那个连接：放在同一个 pipeline 中；在集群里要连接该键的主节点（go-redis 中用 MasterForKey）。")
 	}
 	if lastSettingValue(r.nodeSpec(k.node), "min-replicas-to-write") == "" {
-		f.remedies = []Remedy{{Directives: []lab.Directive{lab.Set("min-replicas-to-write", "1")},
+		f.remedies = []Remedy{{Directives: []backend.Directive{lab.Set("min-replicas-to-write", "1")},
 			Text: say.Textf("With `min-replicas-to-write 1`, a master without replicas refuses writes.", "设置 `min-replicas-to-write 1` 后，没有从节点的主节点会拒绝写入。")}}
 	}
 	return f
@@ -126,8 +127,8 @@ func (r runRecord) lastLinkFaultBefore(at time.Duration, a, b string) (since tim
 	return since, ok
 }
 
-func (r runRecord) nodeSpec(id string) lab.NodeSpec {
-	return lists.First(r.topology.Nodes, func(n lab.NodeSpec) bool { return n.ID == id })
+func (r runRecord) nodeSpec(id string) backend.NodeSpec {
+	return lists.First(r.topology.Nodes, func(n backend.NodeSpec) bool { return n.ID == id })
 }
 
 // findLostInRestart finds writes that were not on the disk of a master when it started again, still as the master.
@@ -152,7 +153,7 @@ func (r runRecord) findLostInRestart(about commandFilter) *finding {
 			entries: []Entry{ackEntry(k)},
 		}
 		if !wiped {
-			f.remedies = []Remedy{{Directives: []lab.Directive{lab.Set("appendonly", "yes"), lab.Set("appendfsync", "always")},
+			f.remedies = []Remedy{{Directives: []backend.Directive{lab.Set("appendonly", "yes"), lab.Set("appendfsync", "always")},
 				Text: say.Textf("With `appendonly yes` and `appendfsync always`, a node has its writes again after a restart.", "设置 `appendonly yes` 和 `appendfsync always` 后，节点重启时能恢复它的写入。")}}
 		}
 		if r.firstEventAfter(start.at, func(e timedEvent) bool { return e.Node == start.Node && e.Kind == event.ReplicaOnline }) != nil {
@@ -168,7 +169,7 @@ func (r runRecord) findLostInRestart(about commandFilter) *finding {
 func (r runRecord) persistedUntil(start timedEvent) (until time.Duration, wiped bool) {
 	spec := r.nodeSpec(start.Node)
 	logs := strings.EqualFold(lastSettingValue(spec, "appendonly"), "yes")
-	saves := !slices.ContainsFunc(spec.Directives, func(d lab.Directive) bool { return d.Name == "save" }) || lastSettingValue(spec, "save") != ""
+	saves := !slices.ContainsFunc(spec.Directives, func(d backend.Directive) bool { return d.Name == "save" }) || lastSettingValue(spec, "save") != ""
 	for _, e := range r.events {
 		switch {
 		case e.Node != start.Node || e.Seq >= start.Seq:

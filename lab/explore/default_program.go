@@ -7,6 +7,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/internal/history"
 	"redislab/lab/say"
+	"redislab/lab/view"
 )
 
 // Visitor returns the lab's own program, for people who bring none. For half a minute it writes 20 times a second, as the program of a playground does. It
@@ -28,10 +29,10 @@ func Recovery(lang say.Lang) func(*testing.T, *lab.Lab) {
 }
 
 func writeAndSettle(t *testing.T, l *lab.Lab, lang say.Lang) {
-	if err := l.Load(lab.LoadWrites, 20); err != nil {
+	if err := l.Load(view.LoadWrites, 20); err != nil {
 		t.Fatal(say.In(lang, err))
 	}
 	time.Sleep(30 * time.Second)
-	_ = l.Load(lab.LoadWrites, 0) // it was possible a moment ago
+	_ = l.Load(view.LoadWrites, 0) // it was possible a moment ago
 	l.Settle(t)
 }

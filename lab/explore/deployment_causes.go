@@ -93,7 +93,7 @@ func (r runRecord) namesRemedy() []Remedy {
 	if r.topology.Nodes[0].Setting(backend.NamesSetting) == "yes" {
 		return nil
 	}
-	return []Remedy{{Directives: []lab.Directive{lab.Set(backend.NamesSetting, "yes")},
+	return []Remedy{{Directives: []backend.Directive{lab.Set(backend.NamesSetting, "yes")},
 		Text: say.Textf("Let the nodes know each other by host name (`names=yes`): `resolve-hostnames`, `announce-hostnames` and `replica-announce-ip`.",
 			"让节点通过主机名互相识别（`names=yes`）：`resolve-hostnames`、`announce-hostnames` 和 `replica-announce-ip`。")}}
 }
@@ -104,6 +104,6 @@ func (r runRecord) lateRestartRemedy(id string) Remedy {
 		return Remedy{RestartsLate: true, Text: say.Textf("Don't start a master again before a replica has replaced it.", "在从节点接替之前，不要重启主节点。")}
 	}
 	delay := (2*Settings{Topology: r.topology}.failureTimeout() + lateRestartMargin).String()
-	return Remedy{Directives: []lab.Directive{lab.Set(backend.RestartDelaySetting, delay)},
+	return Remedy{Directives: []backend.Directive{lab.Set(backend.RestartDelaySetting, delay)},
 		Text: say.Textf("Let the orchestrator wait until a replica has replaced the master (`restart-delay=%s`).", "让编排器等到从节点接替主节点之后再重启（`restart-delay=%s`）。", delay)}
 }

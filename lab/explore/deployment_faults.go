@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/internal/fault"
+	"redislab/lab/view"
 )
 
 // The faults of a deployment. A search has them if the topology has the setting that is named, or if [With] or [Only] asks for them.
@@ -36,7 +36,7 @@ func With(faults ...Fault) Option {
 func deploymentFaultKinds() []faultKind {
 	uses := func(settings ...string) func(Settings) bool {
 		return func(s Settings) bool {
-			return s.hasNode(func(n lab.NodeSpec) bool { return slices.ContainsFunc(settings, n.Uses) })
+			return s.hasNode(func(n backend.NodeSpec) bool { return slices.ContainsFunc(settings, n.Uses) })
 		}
 	}
 	// Only a text counts: the hosts of lab.Cluster and the racks of WithHosts say nothing about what a test expects to survive.
@@ -44,7 +44,7 @@ func deploymentFaultKinds() []faultKind {
 		return func(s Settings) bool { return regexp.MustCompile(`\s` + word + `s?=`).MatchString(s.Topology.Text) }
 	}
 	has := func(place func(string) string) func(Settings) bool {
-		return func(s Settings) bool { return s.hasNode(func(n lab.NodeSpec) bool { return place(n.Host) != "" }) }
+		return func(s Settings) bool { return s.hasNode(func(n backend.NodeSpec) bool { return place(n.Host) != "" }) }
 	}
 	ownIPs, orchestrated, endpoint := uses(backend.IPsSetting, backend.NamesSetting), uses(backend.OrchestratorSetting), uses(backend.EndpointSetting)
 	return []faultKind{
@@ -74,7 +74,7 @@ func hostOf(label string) string { return label[strings.Index(label, "/")+1:] }
 // placeOfTarget returns the name of the target's zone or host, and the nodes there; no nodes if it has none.
 func (s planContext) placeOfTarget(of func(string) string) (name string, ids []string) {
 	name = of(s.target.Host)
-	return name, s.nodeIDsWhere(func(n lab.NodeView) bool { return name != "" && of(n.Host) == name })
+	return name, s.nodeIDsWhere(func(n view.NodeView) bool { return name != "" && of(n.Host) == name })
 }
 
 func planKillPlace(of func(string) string) func(planContext) Strike {
@@ -103,7 +103,7 @@ func planKill(s planContext) Strike {
 
 // leaveRestartToOrchestrator returns the strike without its end if an orchestrator will start all its nodes.
 func (s planContext) leaveRestartToOrchestrator(strike Strike) Strike {
-	if !slices.ContainsFunc(s.topology.Nodes, func(n lab.NodeSpec) bool {
+	if !slices.ContainsFunc(s.topology.Nodes, func(n backend.NodeSpec) bool {
 		return slices.Contains(strike.Damages, n.ID) && !n.Uses(backend.OrchestratorSetting)
 	}) {
 		strike.End = nil
@@ -112,8 +112,8 @@ func (s planContext) leaveRestartToOrchestrator(strike Strike) Strike {
 }
 
 func planTakeIP(s planContext) Strike {
-	others := s.nodeIDsWhere(func(n lab.NodeView) bool {
-		return n.ID != s.target.ID && n.State == lab.StateUp && n.Role != lab.SentinelRole
+	others := s.nodeIDsWhere(func(n view.NodeView) bool {
+		return n.ID != s.target.ID && n.State == view.StateUp && n.Role != view.SentinelRole
 	})
 	if len(others) == 0 {
 		return Strike{}
@@ -136,13 +136,13 @@ func planCutEndpoint(s planContext) Strike {
 
 // isTypical reports whether a single fault is one that the topology was described for. These are tried first.
 func (s Settings) isTypical(f Fault) bool {
-	return !slices.Contains(Faults(), f) || f == Kill && s.hasNode(func(n lab.NodeSpec) bool { return n.Uses(backend.OrchestratorSetting) })
+	return !slices.Contains(Faults(), f) || f == Kill && s.hasNode(func(n backend.NodeSpec) bool { return n.Uses(backend.OrchestratorSetting) })
 }
 
 // repeatedFaults returns schedules that kill a node in the same role again and again, with time to recover in between, and then the master.
 // A node that returns under a new IP or without its disk may leave something behind that does no harm until it has added up.
 func (g *scheduleGenerator) repeatedFaults(s Settings) (schedules [][]Step) {
-	forgets := func(n lab.NodeSpec) bool {
+	forgets := func(n backend.NodeSpec) bool {
 		return n.Setting(backend.IPsSetting) == "changing" || n.Uses(backend.DiskSetting)
 	}
 	if !s.hasNode(forgets) || !slices.Contains(s.Faults, Kill) {
@@ -164,13 +164,13 @@ func (g *scheduleGenerator) repeatedFaults(s Settings) (schedules [][]Step) {
 }
 
 // isStray reports whether a node is a master that has moved to an address where no sentinel looks for it. No client uses such a node.
-func isStray(n lab.NodeView, v lab.View) bool {
-	var watches []lab.WatchView
+func isStray(n view.NodeView, v view.View) bool {
+	var watches []view.WatchView
 	for _, o := range v.Nodes {
 		if o.Sentinel != nil {
 			watches = append(watches, o.Sentinel.Masters...)
 		}
 	}
-	return n.Role == lab.Master && len(n.FormerAddrs) > 0 && len(watches) > 0 &&
-		!slices.ContainsFunc(watches, func(w lab.WatchView) bool { return w.NodeID == n.ID })
+	return n.Role == view.Master && len(n.FormerAddrs) > 0 && len(watches) > 0 &&
+		!slices.ContainsFunc(watches, func(w view.WatchView) bool { return w.NodeID == n.ID })
 }

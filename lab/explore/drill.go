@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 	"redislab/lab/verdict"
@@ -16,13 +17,13 @@ import (
 // Drill plays a fixed list of failures against a long-running program, each in a lab of its own, and judges the program by its traffic.
 // All its times are on the machine's clock, as the program's own timers are.
 type Drill struct {
-	Settings Settings                        // with [InRealTime]
-	Open     func(*Run) (lab.Backend, error) // the backend must pass the connections of clients through [Run.Dial]
-	Program  Program                         // it must connect through the lab's Dial, as with control.Options.WatchClients
-	WarmUp   time.Duration                   // how long the drill learns what the program does, before each fault
-	Timeout  time.Duration                   // how long the program may take after Redis is back
-	Outage   time.Duration                   // how long Redis stays away in the failures that have no failover
-	Only     []string                        // names of failures; nil for all
+	Settings Settings                            // with [InRealTime]
+	Open     func(*Run) (backend.Backend, error) // the backend must pass the connections of clients through [Run.Dial]
+	Program  Program                             // it must connect through the lab's Dial, as with control.Options.WatchClients
+	WarmUp   time.Duration                       // how long the drill learns what the program does, before each fault
+	Timeout  time.Duration                       // how long the program may take after Redis is back
+	Outage   time.Duration                       // how long Redis stays away in the failures that have no failover
+	Only     []string                            // names of failures; nil for all
 
 	// Require and Ignore name activities, such as "RPOP jobs", "RPOP" or "* asynq:*". The program must do the required ones regularly.
 	// The ignored ones are not judged, unless they are also required.

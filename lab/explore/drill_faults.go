@@ -12,6 +12,7 @@ import (
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/traffic"
 	"redislab/lab/say"
+	"redislab/lab/view"
 )
 
 // drillFault is the failure of a row.
@@ -40,14 +41,14 @@ func (d Drill) faults() []drillFault {
 
 // strike returns a failure as it hits the nodes that the program uses most, or the first ones if it has no habits yet. sentinel is the
 // one that the program has asked last.
-func (d Drill) strike(f drillFault, v lab.View, habits []traffic.Habit, sentinel string) (s Strike) {
+func (d Drill) strike(f drillFault, v view.View, habits []traffic.Habit, sentinel string) (s Strike) {
 	weight := map[string]int{sentinel: 1}
 	for _, h := range habits {
 		weight[h.Node]++
 	}
 	for _, act := range f.Acts {
-		nodes := lists.Filter(v.Nodes, func(n lab.NodeView) bool { return n.Role == act.On })
-		slices.SortStableFunc(nodes, func(a, b lab.NodeView) int { return weight[b.ID] - weight[a.ID] })
+		nodes := lists.Filter(v.Nodes, func(n view.NodeView) bool { return n.Role == act.On })
+		slices.SortStableFunc(nodes, func(a, b view.NodeView) int { return weight[b.ID] - weight[a.ID] })
 		c := planContext{view: v, topology: d.Settings.Topology, rand: rand.New(rand.NewPCG(0, 0))}
 		if f.shard < len(nodes) {
 			c.target = nodes[f.shard]
@@ -117,7 +118,7 @@ func planMoveAll(c planContext, habits []traffic.Habit) (s Strike) {
 	moved := map[int]bool{}
 	for _, h := range habits {
 		key := cmp.Or(h.Key, "any") // as for KEYS, which asks all masters
-		if slot := lab.SlotOf(key); !moved[slot] {
+		if slot := view.SlotOf(key); !moved[slot] {
 			moved[slot], c.lastKey = true, key
 			move := planReshard(c)
 			s.Begin, s.End = append(s.Begin, move.Begin[:min(1, len(move.Begin))]...), append(s.End, move.End...)

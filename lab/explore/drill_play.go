@@ -6,13 +6,13 @@ import (
 	"sync/atomic"
 	"time"
 
-	"redislab/lab"
 	"redislab/lab/clock"
 	"redislab/lab/internal/gateway"
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/traffic"
 	"redislab/lab/say"
 	"redislab/lab/verdict"
+	"redislab/lab/view"
 )
 
 // drillRun is one play of a row.
@@ -31,7 +31,7 @@ type drillRun struct {
 	row        DrillRow
 	habits     []traffic.Habit // as the row has last judged them
 	isFinal    bool            // the row was judged while the program ran
-	overload   lab.Overload
+	overload   view.Overload
 	whyEmpty   say.Text // set if the fault has met nothing
 }
 
@@ -206,13 +206,13 @@ func (r *Run) explainDrill(ctx context.Context, now time.Time) {
 }
 
 // isOverloaded reports whether the machine has fallen behind by enough to make a healthy program time out.
-func (d *drillRun) isOverloaded(o lab.Overload) bool {
+func (d *drillRun) isOverloaded(o view.Overload) bool {
 	return o.Delay > maxLabDelay || d.upsetsNodes(o)
 }
 
 // upsetsNodes reports whether the machine has fallen behind by enough for a failover that nobody has asked for, or for a sentinel's TILT.
 // Then not even a pass counts.
-func (d *drillRun) upsetsNodes(o lab.Overload) bool {
+func (d *drillRun) upsetsNodes(o view.Overload) bool {
 	const tiltTime = 2 * time.Second
 	onLabClock := time.Duration(float64(o.Delay) * d.Settings.Speed)
 	return o.Delay >= tiltTime || o.MayExplainFailure() && o.FailureTimeout > 0 && onLabClock >= min(tiltTime, o.FailureTimeout/2)

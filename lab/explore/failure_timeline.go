@@ -35,11 +35,11 @@ type runRecord struct {
 }
 
 type timedEvent struct {
-	lab.Event
+	view.Event
 	at time.Duration // since the lab started
 }
 
-func (r *Run) buildRecord(events []lab.Event) runRecord {
+func (r *Run) buildRecord(events []view.Event) runRecord {
 	rec := runRecord{topology: r.settings.Topology, lines: r.outcome.Lines, commands: r.commands, clientErrors: r.clientErrors, sentWait: r.sentWait, nodeIDsByAddr: map[string]string{}}
 	rec.neverSettles = r.job.Calm.Lasts > 0 && !r.job.Calm.Settles && !r.job.Calm.AwaitsRecovery
 	rec.traffic, rec.origin = r.watch.traffic, r.labStartedAt

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 )
 
 // Budget limits the damage that a schedule does at a time. A node counts as damaged from its fault until all faults are repaired and the lab is ready
@@ -27,10 +29,10 @@ const (
 func Budgets() []Budget { return []Budget{OneNode, Minority, Anything} }
 
 // damagedNodes holds the damaged nodes, with the roles that they had when they were hit.
-type damagedNodes map[string]lab.Role
+type damagedNodes map[string]view.Role
 
 // afterStrike returns the damage after a strike.
-func (d damagedNodes) afterStrike(s Strike, v lab.View) damagedNodes {
+func (d damagedNodes) afterStrike(s Strike, v view.View) damagedNodes {
 	after := damagedNodes{}
 	for _, n := range v.Nodes {
 		if slices.Contains(s.Damages, n.ID) {
@@ -42,7 +44,7 @@ func (d damagedNodes) afterStrike(s Strike, v lab.View) damagedNodes {
 }
 
 // allows reports whether a strike may come on top of the damage that is there.
-func (b Budget) allows(s Strike, there damagedNodes, v lab.View, t lab.Topology) bool {
+func (b Budget) allows(s Strike, there damagedNodes, v view.View, t lab.Topology) bool {
 	after := there.afterStrike(s, v)
 	switch {
 	case b == Anything || len(s.Damages) == 0:
@@ -62,7 +64,7 @@ func (b Budget) allows(s Strike, there damagedNodes, v lab.View, t lab.Topology)
 		if n.Cluster && n.Follows == "" {
 			size["masters"]++
 		}
-		if n.Cluster && role == lab.Master {
+		if n.Cluster && role == view.Master {
 			hit["masters"]++
 		}
 	}
@@ -75,12 +77,12 @@ func (b Budget) allows(s Strike, there damagedNodes, v lab.View, t lab.Topology)
 }
 
 // redundancyGroupOf names the nodes that stand in for each other: the sentinels, or a master with its replicas.
-func redundancyGroupOf(n lab.NodeSpec, t lab.Topology) string {
+func redundancyGroupOf(n backend.NodeSpec, t lab.Topology) string {
 	if n.Sentinel {
 		return "sentinels"
 	}
 	for n.Follows != "" {
-		n = t.Nodes[slices.IndexFunc(t.Nodes, func(o lab.NodeSpec) bool { return o.ID == n.Follows })]
+		n = t.Nodes[slices.IndexFunc(t.Nodes, func(o backend.NodeSpec) bool { return o.ID == n.Follows })]
 	}
 	return "of " + n.ID
 }

@@ -12,6 +12,7 @@ import (
 	"redislab/lab/backend"
 	"redislab/lab/internal/fault"
 	"redislab/lab/internal/lists"
+	"redislab/lab/view"
 )
 
 // Fault is a kind of step in a schedule.
@@ -81,7 +82,7 @@ func hasSeveralNodes(s Settings) bool { return len(s.Topology.Nodes) > 1 }
 func basicFaultKinds() []faultKind {
 	several := hasSeveralNodes
 	logs := func(s Settings) bool {
-		return s.hasNode(func(n lab.NodeSpec) bool { return strings.EqualFold(lastSettingValue(n, "appendonly"), "yes") })
+		return s.hasNode(func(n backend.NodeSpec) bool { return strings.EqualFold(lastSettingValue(n, "appendonly"), "yes") })
 	}
 	return []faultKind{
 		{name: Kill, plan: planKill},
@@ -113,9 +114,9 @@ func faultKindOf(f Fault) faultKind {
 
 // planContext is the lab at the moment when a step strikes.
 type planContext struct {
-	view     lab.View
+	view     view.View
 	topology lab.Topology
-	target   lab.NodeView // the step's target
+	target   view.NodeView // the step's target
 	rand     *rand.Rand
 	baseline Profile
 	budget   Budget
@@ -126,12 +127,12 @@ type planContext struct {
 func pickRandom[T any](r *rand.Rand, from ...T) T { return from[r.IntN(len(from))] }
 
 // nodeIDsWhere returns the IDs of the nodes for which is returns true.
-func (s planContext) nodeIDsWhere(is func(lab.NodeView) bool) (ids []string) {
-	return lists.Map(lists.Filter(s.view.Nodes, is), func(n lab.NodeView) string { return n.ID })
+func (s planContext) nodeIDsWhere(is func(view.NodeView) bool) (ids []string) {
+	return lists.Map(lists.Filter(s.view.Nodes, is), func(n view.NodeView) string { return n.ID })
 }
 
 func (s planContext) otherNodeIDs() []string {
-	return s.nodeIDsWhere(func(n lab.NodeView) bool { return n.ID != s.target.ID })
+	return s.nodeIDsWhere(func(n view.NodeView) bool { return n.ID != s.target.ID })
 }
 
 // strikeTarget returns a strike that damages the target.
@@ -200,19 +201,19 @@ func planLoseReply(s planContext) Strike {
 
 // canHandOver reports whether an operator can replace a master in a way that clients can follow.
 func (s Settings) canHandOver() bool {
-	return s.hasSentinels() || s.isCluster() || s.hasNode(func(n lab.NodeSpec) bool { return n.Follows != "" && n.Uses(backend.EndpointSetting) })
+	return s.hasSentinels() || s.isCluster() || s.hasNode(func(n backend.NodeSpec) bool { return n.Follows != "" && n.Uses(backend.EndpointSetting) })
 }
 
 // planFailover has the target replaced if it is a master, and otherwise its master.
 func planFailover(s planContext) Strike {
 	master := s.target.ID
-	if s.target.Role == lab.Replica {
+	if s.target.Role == view.Replica {
 		master = s.target.MasterID
 	}
 	var lines []string
 	for _, n := range s.view.Nodes {
 		switch {
-		case n.State != lab.StateUp:
+		case n.State != view.StateUp:
 		case n.Cluster != nil && n.MasterID == master:
 			lines = append(lines, "@"+n.ID+" CLUSTER FAILOVER")
 		case n.Sentinel != nil && len(n.Sentinel.Masters) > 0:
@@ -229,13 +230,13 @@ func planFailover(s planContext) Strike {
 }
 
 func planReshard(s planContext) Strike {
-	slot, from := lab.SlotOf(s.lastKey), ""
+	slot, from := view.SlotOf(s.lastKey), ""
 	for _, o := range s.view.SlotMap() {
 		if o.First <= slot && slot <= o.Last {
 			from = o.Node
 		}
 	}
-	others := s.nodeIDsWhere(func(n lab.NodeView) bool { return n.Role == lab.Master && n.State == lab.StateUp && n.ID != from })
+	others := s.nodeIDsWhere(func(n view.NodeView) bool { return n.Role == view.Master && n.State == view.StateUp && n.ID != from })
 	if s.lastKey == "" || from == "" || len(others) == 0 {
 		return Strike{}
 	}

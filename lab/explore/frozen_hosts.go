@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/internal/fault"
 	"redislab/lab/internal/lists"
 )
@@ -41,9 +41,9 @@ func (s Settings) frozenHostSchedules(baseline Outcome) (schedules [][]Step) {
 
 // failsWithASentinel reports whether a node shares a host or zone with a sentinel, and the search may break that place.
 func (s Settings) failsWithASentinel(id string) bool {
-	label := lists.First(s.Topology.Nodes, func(n lab.NodeSpec) bool { return n.ID == id }).Host
+	label := lists.First(s.Topology.Nodes, func(n backend.NodeSpec) bool { return n.ID == id }).Host
 	shares := func(f Fault, placeOf func(string) string) bool {
-		isNeighbor := func(n lab.NodeSpec) bool { return n.Sentinel && placeOf(n.Host) == placeOf(label) }
+		isNeighbor := func(n backend.NodeSpec) bool { return n.Sentinel && placeOf(n.Host) == placeOf(label) }
 		return slices.Contains(s.Faults, f) && placeOf(label) != "" && s.hasNode(isNeighbor)
 	}
 	return shares(KillHost, hostOf) || shares(KillZone, zoneOf)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/say"
 )
 
@@ -16,8 +17,8 @@ type Job struct {
 	Scenario string   `json:",omitempty"` // the result, which is also explained
 	Calm     Profile
 
-	Failure    string          `json:",omitempty"` // what the program said when the Scenario failed; its story explains that
-	Directives []lab.Directive `json:",omitempty"` // for all nodes that keep data, to try a remedy
+	Failure    string              `json:",omitempty"` // what the program said when the Scenario failed; its story explains that
+	Directives []backend.Directive `json:",omitempty"` // for all nodes that keep data, to try a remedy
 
 	limit time.Duration // in real time, after how long the run is given up; 0 for never
 	drill *drillRun     // nil unless the job is a row of a drill
@@ -138,8 +139,8 @@ type Story struct {
 // Remedy is a change of the deployment that may prevent a failure.
 type Remedy struct {
 	Text         say.Text
-	Directives   []lab.Directive `json:",omitempty"`
-	RestartsLate bool            `json:",omitempty"` // nodes stay down until a failover is over
+	Directives   []backend.Directive `json:",omitempty"`
+	RestartsLate bool                `json:",omitempty"` // nodes stay down until a failover is over
 }
 
 // lateRestartMargin is what a failover needs beyond twice the timeout.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 // A node that returns right after a failover cures a stuck client: it sends a redirect, or closes the old connections. So some faults last
@@ -18,8 +18,8 @@ const (
 
 // canFailOver reports whether each master has a replica that would replace it.
 func (s Settings) canFailOver() bool {
-	return (s.hasSentinels() || s.isCluster()) && !s.hasNode(func(m lab.NodeSpec) bool {
-		return !m.Sentinel && m.Follows == "" && !s.hasNode(func(n lab.NodeSpec) bool { return n.Follows == m.ID })
+	return (s.hasSentinels() || s.isCluster()) && !s.hasNode(func(m backend.NodeSpec) bool {
+		return !m.Sentinel && m.Follows == "" && !s.hasNode(func(n backend.NodeSpec) bool { return n.Follows == m.ID })
 	})
 }
 

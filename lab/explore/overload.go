@@ -6,10 +6,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"redislab/lab"
 	"redislab/lab/clock"
 	"redislab/lab/internal/history"
 	"redislab/lab/say"
+	"redislab/lab/view"
 )
 
 const (
@@ -18,7 +18,7 @@ const (
 )
 
 // harmfulDelay returns the machine's longest delay, or 0 if that was too short to matter at the given speed.
-func harmfulDelay(o lab.Overload, speed float64) time.Duration {
+func harmfulDelay(o view.Overload, speed float64) time.Duration {
 	if o.MayExplainFailure() && float64(o.Delay)*speed > float64(maxLabDelay) {
 		return o.Delay
 	}

@@ -19,17 +19,17 @@ import (
 // faultPlayer plays the steps or strikes of a job, one after the other, and repairs each fault when its time is over.
 type faultPlayer struct {
 	*Run
-	events          <-chan lab.Event
+	events          <-chan view.Event
 	activeStrikes   []Strike // not repaired yet, in the order of their ends
 	damage          damagedNodes
-	isSettling      bool                // the program has called Settle
-	awaitsRecovery  bool                // or WaitRecovered
-	lastPromotionAt time.Duration       // when a replica last became a master
-	lastRepairAt    time.Duration       // when the last fault ended
-	hitRoles        map[string]lab.Role // what each node was when it was last hit
+	isSettling      bool                 // the program has called Settle
+	awaitsRecovery  bool                 // or WaitRecovered
+	lastPromotionAt time.Duration        // when a replica last became a master
+	lastRepairAt    time.Duration        // when the last fault ended
+	hitRoles        map[string]view.Role // what each node was when it was last hit
 }
 
-func (r *Run) newPlayer() *faultPlayer { return &faultPlayer{Run: r, hitRoles: map[string]lab.Role{}} }
+func (r *Run) newPlayer() *faultPlayer { return &faultPlayer{Run: r, hitRoles: map[string]view.Role{}} }
 
 const (
 	momentTimeout = 15 * time.Second // how long a step waits for its moment after the last repair: sentinels take that long to demote an old master
@@ -159,15 +159,15 @@ func (p *faultPlayer) awaitTimeOrMoment(ctx context.Context, until time.Duration
 }
 
 // planStrike decides where a step strikes. Without a node that it could hit, the strike has no lines.
-func (p *faultPlayer) planStrike(s Step, v lab.View, actor string) Strike {
+func (p *faultPlayer) planStrike(s Step, v view.View, actor string) Strike {
 	k := faultKindOf(s.Fault)
 	p.mu.Lock()
 	s.Aim.Node, s.Aim.Key = cmp.Or(p.aimed.Node, s.Aim.Node), cmp.Or(p.aimed.Key, p.lastKey)
 	p.mu.Unlock()
-	eligible := slices.DeleteFunc(slices.Clone(v.Nodes), func(n lab.NodeView) bool {
-		return n.State != lab.StateUp || n.Role == lab.SentinelRole && !k.HitsSentinels || isStray(n, v)
+	eligible := slices.DeleteFunc(slices.Clone(v.Nodes), func(n view.NodeView) bool {
+		return n.State != view.StateUp || n.Role == view.SentinelRole && !k.HitsSentinels || isStray(n, v)
 	})
-	targets := slices.DeleteFunc(slices.Clone(eligible), func(n lab.NodeView) bool {
+	targets := slices.DeleteFunc(slices.Clone(eligible), func(n view.NodeView) bool {
 		return s.Target != targetAim && string(n.Role) != string(s.Target) && (s.Target != targetTriggerNode || n.ID != actor)
 	})
 	if targets = closestTo(v.Node(s.Aim.Node), targets); len(targets) == 0 {
@@ -191,7 +191,7 @@ func (p *faultPlayer) planStrike(s Step, v lab.View, actor string) Strike {
 }
 
 // beginFault begins a fault. It reports false if the budget has no room for it.
-func (p *faultPlayer) beginFault(ctx context.Context, s Strike, v lab.View, isLasting bool) bool {
+func (p *faultPlayer) beginFault(ctx context.Context, s Strike, v view.View, isLasting bool) bool {
 	if len(p.damage) > 0 && len(p.activeStrikes) == 0 && len(s.Damages) > 0 && hasRecovered(p.lab, v) {
 		p.damage = nil
 	}
@@ -231,7 +231,7 @@ func (p *faultPlayer) activate(s Strike) {
 }
 
 // hasRecovered reports whether the lab is ready, and stays so: sentinels go on with a failover even if the master is back.
-func hasRecovered(l *lab.Lab, v lab.View) bool {
+func hasRecovered(l *lab.Lab, v view.View) bool {
 	return len(view.FailingOver(v)) == 0 && len(view.Unmet(l.Ready())) == 0
 }
 
@@ -254,13 +254,13 @@ func (p *faultPlayer) repairNextFault(ctx context.Context) {
 }
 
 // isReplaced reports whether the node that a strike has killed is not needed as a master. A promotion alone doesn't show that: another sentinel can undo it.
-func (p *faultPlayer) isReplaced(s Strike, v lab.View) bool {
+func (p *faultPlayer) isReplaced(s Strike, v view.View) bool {
 	id := s.Damages[0]
-	followed := slices.ContainsFunc(v.Nodes, func(n lab.NodeView) bool {
-		named := n.Sentinel != nil && slices.ContainsFunc(n.Sentinel.Masters, func(w lab.WatchView) bool { return v.NodeAt(w.Addr) == id })
-		return n.State == lab.StateUp && (named || n.MasterID == id)
+	followed := slices.ContainsFunc(v.Nodes, func(n view.NodeView) bool {
+		named := n.Sentinel != nil && slices.ContainsFunc(n.Sentinel.Masters, func(w view.WatchView) bool { return v.NodeAt(w.Addr) == id })
+		return n.State == view.StateUp && (named || n.MasterID == id)
 	})
-	return !followed && (p.hitRoles[id] == lab.Replica || p.lastPromotionAt > s.At)
+	return !followed && (p.hitRoles[id] == view.Replica || p.lastPromotionAt > s.At)
 }
 
 // playLine plays a line, as a scenario does. It reports false for a line that fails or is refused, and leaves that out of the

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/say"
 )
 
@@ -81,11 +82,11 @@ type Program func(ctx context.Context, l *lab.Lab) (output string, failed bool, 
 
 // ProgramPlayer returns a player for a search with [InRealTime] whose labs all run in this process. It is for a program that is a process
 // of its own. backend must return a backend that reports to the run, as with inproc.Recording.
-func ProgramPlayer(s Settings, backend func(*Run) lab.Backend, program Program) Player {
-	return programPlayer(s, func(r *Run) (lab.Backend, error) { return backend(r), nil }, program)
+func ProgramPlayer(s Settings, nodeBackend func(*Run) backend.Backend, program Program) Player {
+	return programPlayer(s, func(r *Run) (backend.Backend, error) { return nodeBackend(r), nil }, program)
 }
 
-func programPlayer(s Settings, open func(*Run) (lab.Backend, error), program Program) Player {
+func programPlayer(s Settings, open func(*Run) (backend.Backend, error), program Program) Player {
 	startTurns := make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/2)) // a program's start takes most of its CPU time
 	return func(ctx context.Context, job Job) (o Outcome, err error) {
 		select {

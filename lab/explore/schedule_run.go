@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/view"
 )
 
@@ -131,10 +132,10 @@ func (r *Run) end(failure string) Outcome {
 	if r.isRealTime {
 		delay = r.realTime.stop()
 	}
-	events := slices.DeleteFunc(slices.Clone(r.lab.Events()), func(e lab.Event) bool { return e.At.Sub(r.labStartedAt) < r.programStart })
+	events := slices.DeleteFunc(slices.Clone(r.lab.Events()), func(e view.Event) bool { return e.At.Sub(r.labStartedAt) < r.programStart })
 	lasted := r.elapsed()
-	var lastView lab.View
-	if r.job.Scenario != "" && slices.ContainsFunc(r.settings.Topology.Nodes, func(n lab.NodeSpec) bool { return n.Sentinel }) {
+	var lastView view.View
+	if r.job.Scenario != "" && slices.ContainsFunc(r.settings.Topology.Nodes, func(n backend.NodeSpec) bool { return n.Sentinel }) {
 		lastView = r.lab.View(context.Background()) // without the lock, which the nodes need to record commands
 	}
 	unmet := r.unmetReplyFaults()
@@ -148,10 +149,10 @@ func (r *Run) end(failure string) Outcome {
 	o.Lasted, o.Delay, o.SoftenedDials = lasted, delay, r.lab.SoftenedDials()
 	o.Softenings = slices.Concat(r.lab.Softenings(), o.Softenings)
 	o.Profile = Profile{Lasts: o.Lasted - r.programStart, Clients: slices.Sorted(maps.Keys(r.profile.clients)), Commands: slices.Sorted(maps.Keys(r.profile.commands))}
-	if i := slices.IndexFunc(events, func(e lab.Event) bool { return e.Kind == lab.EventSettling }); i >= 0 {
+	if i := slices.IndexFunc(events, func(e view.Event) bool { return e.Kind == lab.EventSettling }); i >= 0 {
 		o.Profile.Lasts, o.Profile.Settles = events[i].At.Sub(r.labStartedAt)-r.programStart, true
 	}
-	if i := slices.IndexFunc(events, func(e lab.Event) bool { return e.Kind == view.EventAwaitingRecovery }); i >= 0 {
+	if i := slices.IndexFunc(events, func(e view.Event) bool { return e.Kind == view.EventAwaitingRecovery }); i >= 0 {
 		o.Profile.Lasts, o.Profile.AwaitsRecovery = min(o.Profile.Lasts, events[i].At.Sub(r.labStartedAt)-r.programStart), true
 	}
 	o.Profile.Total = max(time.Millisecond, lasted-r.programStart)
@@ -185,7 +186,7 @@ func digestOf(at time.Duration, node, what string) uint64 {
 var variablePartsPattern = regexp.MustCompile(`[0-9a-f]{40}|[0-9][0-9.:]*`)
 
 // reachedStates names the states that the run has reached: each kind of event and of a client's error, alone and with the fault that came before it.
-func (r *Run) reachedStates(events []lab.Event) []string {
+func (r *Run) reachedStates(events []view.Event) []string {
 	set := map[string]bool{}
 	add := func(at time.Duration, state string) {
 		set[state] = true

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/clock"
 	"redislab/lab/internal/topology"
 	"redislab/lab/say"
@@ -156,18 +157,20 @@ func (s Settings) possibleFaultKinds() []faultKind {
 	return slices.DeleteFunc(faultKinds(), func(k faultKind) bool { return !slices.Contains(s.Faults, k.name) || k.needs != nil && !k.needs(s) })
 }
 
-func (s Settings) hasNode(is func(lab.NodeSpec) bool) bool {
+func (s Settings) hasNode(is func(backend.NodeSpec) bool) bool {
 	return slices.ContainsFunc(s.Topology.Nodes, is)
 }
 
 func (s Settings) hasSentinels() bool {
-	return s.hasNode(func(n lab.NodeSpec) bool { return n.Sentinel })
+	return s.hasNode(func(n backend.NodeSpec) bool { return n.Sentinel })
 }
 
-func (s Settings) isCluster() bool { return s.hasNode(func(n lab.NodeSpec) bool { return n.Cluster }) }
+func (s Settings) isCluster() bool {
+	return s.hasNode(func(n backend.NodeSpec) bool { return n.Cluster })
+}
 
 // lastSettingValue returns the last value that a node or sentinel is given for a setting; "" for none.
-func lastSettingValue(n lab.NodeSpec, name string) (value string) {
+func lastSettingValue(n backend.NodeSpec, name string) (value string) {
 	all := n.Directives
 	for _, w := range n.Watches {
 		all = slices.Concat(all, w.Settings)

@@ -8,8 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/internal/traffic"
+	"redislab/lab/view"
 )
 
 // Single faults take at most two thirds of a search's schedules. The rest is for combinations, which some failures need.
@@ -60,7 +61,7 @@ func (r *Run) distinctMoments(lasts time.Duration) (moments []CommandMoment) {
 // singleFaultSteps returns a step for each kind of fault, on each role, just before and just after each moment. Faults that end are tried
 // long enough for a failover, and on a master also briefly. The likeliest to do harm come first: long faults on masters, next to writes.
 func (g *scheduleGenerator) singleFaultSteps(s Settings, moments []CommandMoment) (steps []Step) {
-	hasReplicas := s.hasNode(func(n lab.NodeSpec) bool { return n.Follows != "" })
+	hasReplicas := s.hasNode(func(n backend.NodeSpec) bool { return n.Follows != "" })
 	for _, k := range s.possibleFaultKinds() {
 		for _, m := range moments {
 			add := func(target Target, length time.Duration) {
@@ -89,7 +90,7 @@ func (g *scheduleGenerator) singleFaultSteps(s Settings, moments []CommandMoment
 const briefFaultTime = time.Second
 
 func (s Settings) nodeFollows(id string) bool {
-	return s.hasNode(func(n lab.NodeSpec) bool { return n.ID == id && n.Follows != "" })
+	return s.hasNode(func(n backend.NodeSpec) bool { return n.ID == id && n.Follows != "" })
 }
 
 // rankOf orders single faults; lower comes first.
@@ -132,11 +133,11 @@ func offsetsOf(f Fault, m CommandMoment, s Settings) []time.Duration {
 }
 
 // closestTo returns the node among candidates, or else those that belong to the same master, or else all.
-func closestTo(node lab.NodeView, candidates []lab.NodeView) []lab.NodeView {
+func closestTo(node view.NodeView, candidates []view.NodeView) []view.NodeView {
 	master := cmp.Or(node.MasterID, node.ID)
-	for _, isFar := range []func(lab.NodeView) bool{
-		func(n lab.NodeView) bool { return n.ID != node.ID },
-		func(n lab.NodeView) bool { return master == "" || n.ID != master && n.MasterID != master },
+	for _, isFar := range []func(view.NodeView) bool{
+		func(n view.NodeView) bool { return n.ID != node.ID },
+		func(n view.NodeView) bool { return master == "" || n.ID != master && n.MasterID != master },
 	} {
 		if near := slices.DeleteFunc(slices.Clone(candidates), isFar); len(near) > 0 {
 			return near

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/internal/fault"
 	"redislab/lab/internal/lists"
 	"redislab/lab/view"
@@ -16,7 +16,7 @@ func (s Settings) standardFailures(outage time.Duration) []fault.Failure {
 	has := map[fault.Need]bool{
 		fault.Failover:      s.canFailOver(),
 		fault.NoFailover:    !s.canFailOver(),
-		fault.Handover:      s.canHandOver() && s.hasNode(func(n lab.NodeSpec) bool { return n.Follows != "" }),
+		fault.Handover:      s.canHandOver() && s.hasNode(func(n backend.NodeSpec) bool { return n.Follows != "" }),
 		fault.SpareSentinel: slices.ContainsFunc(groups, func(g view.Group) bool { return len(g.Sentinels) > 2 }),
 		fault.Shards:        s.shardCount() > 1,
 		fault.OneGroup:      len(groups) <= 1,
@@ -31,7 +31,7 @@ func (s Settings) standardFailures(outage time.Duration) []fault.Failure {
 }
 
 func (s Settings) shardCount() int {
-	return len(lists.Filter(s.Topology.Nodes, func(n lab.NodeSpec) bool { return len(n.Slots) > 0 }))
+	return len(lists.Filter(s.Topology.Nodes, func(n backend.NodeSpec) bool { return len(n.Slots) > 0 }))
 }
 
 // recoveryPause is how long a program gets to follow one act of a failure before the next one.
@@ -68,7 +68,7 @@ func (g *scheduleGenerator) stepsOf(f fault.Failure, s Settings, aim CommandMome
 			isWanted = slices.Contains(g.lastingFaults, step.Fault)
 		}
 		isTooMuch := act.On == "" || i > 0 && !act.AfterRecovery && s.Budget == OneNode
-		if !isWanted || isTooMuch || f.PrecedesStart || act.On == lab.SentinelRole && !faultKindOf(step.Fault).HitsSentinels {
+		if !isWanted || isTooMuch || f.PrecedesStart || act.On == view.SentinelRole && !faultKindOf(step.Fault).HitsSentinels {
 			return nil
 		}
 		if act.Lasts >= fault.PastFailover {

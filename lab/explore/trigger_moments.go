@@ -3,6 +3,7 @@ package explore
 import (
 	"redislab/lab"
 	"redislab/lab/internal/story"
+	"redislab/lab/view"
 	"redislab/node/event"
 )
 
@@ -25,7 +26,7 @@ func momentsAfterFault() []Moment {
 }
 
 // momentOf returns the moment that an event marks; "" for none.
-func momentOf(e lab.Event) Moment {
+func momentOf(e view.Event) Moment {
 	name := e.Fields["name"]
 	switch {
 	case name == event.SDown && e.Fields["role"] == "master", e.Kind == event.ClusterPFail:

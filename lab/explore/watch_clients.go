@@ -9,11 +9,13 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/internal/history"
 	"redislab/lab/internal/tap"
 	"redislab/lab/internal/traffic"
 	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
+	"redislab/lab/view"
 )
 
 // clientWatch is what a run knows about the program's health.
@@ -91,17 +93,17 @@ func stateOf(ctx context.Context, l *lab.Lab) (s traffic.State) {
 	v := l.View(ctx)
 	s.Masters, s.Missing = v.Serving(l.Topology().Groups())
 	for _, n := range v.Nodes {
-		s.IsLate = s.IsLate || n.State == lab.StateUp && n.Silent
+		s.IsLate = s.IsLate || n.State == view.StateUp && n.Silent
 		if node := l.Node(n.ID); node != nil && node.IsPoweredOff() {
 			s.Off = append(s.Off, n.ID)
 		}
-		if n.State != lab.StateUp {
+		if n.State != view.StateUp {
 			s.Silent = append(s.Silent, n.ID)
-		} else if n.Role == lab.Replica && n.LinkStatus == "up" {
+		} else if n.Role == view.Replica && n.LinkStatus == "up" {
 			s.Replicas = append(s.Replicas, n.ID)
 		}
 	}
-	if slices.ContainsFunc(v.Faults, func(f lab.Fault) bool { return rule.IsClient(f.From) || rule.IsClient(f.To) }) {
+	if slices.ContainsFunc(v.Faults, func(f view.Fault) bool { return rule.IsClient(f.From) || rule.IsClient(f.To) }) {
 		s.Missing = append(s.Missing, say.Textf("a client's link is broken", "客户端的链路中断"))
 	}
 	return s
@@ -134,7 +136,7 @@ func (r *Run) Accepted(node string, conn net.Conn) net.Conn {
 	if r.lab == nil || r.watch.traffic == nil {
 		return conn
 	}
-	isSentinel := r.settings.hasNode(func(n lab.NodeSpec) bool { return n.ID == node && n.Sentinel })
+	isSentinel := r.settings.hasNode(func(n backend.NodeSpec) bool { return n.ID == node && n.Sentinel })
 	tapped := tap.AtNode(conn, tap.Route{Client: lab.ClientEnd, Node: node, ToSentinel: isSentinel})
 	r.watch.traffic.Watch(tapped)
 	return tapped
@@ -191,7 +193,7 @@ func (r *Run) isExcused(ctx context.Context, l *lab.Lab, mayWaitForRedis bool) b
 		return true
 	case !mayWaitForRedis:
 		return false
-	case slices.ContainsFunc(l.Events(), func(e lab.Event) bool { return e.Kind == lab.EventSettling }):
+	case slices.ContainsFunc(l.Events(), func(e view.Event) bool { return e.Kind == lab.EventSettling }):
 		return !hasRecovered(l, l.View(ctx))
 	}
 	return len(stateOf(ctx, l).Missing) > 0

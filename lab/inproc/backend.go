@@ -12,12 +12,14 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/clock"
 	"redislab/lab/explore"
 	"redislab/lab/internal/decoy"
 	"redislab/lab/internal/simtime"
 	"redislab/lab/netfault"
 	"redislab/lab/netfault/rule"
+	"redislab/lab/view"
 	"redislab/node"
 	"redislab/node/persist"
 	"redislab/node/version"
@@ -113,11 +115,11 @@ func (b *Backend) Name() string {
 var hasShell = sync.OnceValue(lab.HasShell)
 
 // Capabilities implements lab.Backend.
-func (b *Backend) Capabilities() lab.Capabilities {
+func (b *Backend) Capabilities() backend.Capabilities {
 	speaks, _ := version.FromEnvironment(os.Getenv) // the start of a node reports a bad name
 	inMemory := b.isSimulated && b.shortcut == nil || b.memoryLimit > 0
 	hosts := inMemory || netfault.HasHosts()
-	return lab.Capabilities{
+	return backend.Capabilities{
 		Faults: true, OneWay: true, Delay: true, Pause: true, Events: true, Cluster: true, Record: true, SimulatedTime: b.isSimulated, ClockControl: !b.isSimulated,
 		Shell: b.memoryLimit == 0 && hasShell(), Ages: true, Resolves: true, Answers: true, OwnPorts: inMemory,
 		Hosts: hosts, ChangesIPs: hosts, DataSets: true, PowersOff: true, Confined: b.memoryLimit > 0, Version: speaks,
@@ -125,8 +127,8 @@ func (b *Backend) Capabilities() lab.Capabilities {
 }
 
 // Place implements lab.Backend.
-func (b *Backend) Place(_ context.Context, s lab.NodeSpec) (lab.Place, error) {
-	p := lab.Place{Directives: []lab.Directive{{Name: "bind", Value: "127.0.0.1"}}}
+func (b *Backend) Place(_ context.Context, s backend.NodeSpec) (backend.Place, error) {
+	p := backend.Place{Directives: []backend.Directive{{Name: "bind", Value: "127.0.0.1"}}}
 	reserve := func(port int) (err error) {
 		if s.Cluster {
 			p.Addr, p.Bus, err = b.fabric.ReserveWithBus(s.ID, port)
@@ -163,7 +165,7 @@ func (b *Backend) dial(ctx context.Context, from, addr string) (net.Conn, error)
 	return conn, err
 }
 
-// Listen implements lab.Listener.
+// Listen implements backend.Listener.
 func (b *Backend) Listen(id string) (net.Listener, error) {
 	if b.heldPorts == nil {
 		return b.fabric.Serve(id)
@@ -180,12 +182,12 @@ func (b *Backend) Listen(id string) (net.Listener, error) {
 }
 
 // Faults implements lab.Backend.
-func (b *Backend) Faults() lab.FaultPlane { return b.fabric }
+func (b *Backend) Faults() backend.FaultPlane { return b.fabric }
 
 // Clock implements lab.Backend.
-func (b *Backend) Clock() lab.Clock { return b.clock }
+func (b *Backend) Clock() clock.Clock { return b.clock }
 
-// Advance implements lab.Advancer. It adds a millisecond because a key lives until its last millisecond is over.
+// Advance implements backend.Advancer. It adds a millisecond because a key lives until its last millisecond is over.
 func (b *Backend) Advance(d time.Duration) { b.keyTimeOffset.Add(int64(d + time.Millisecond)) }
 
 // Close implements lab.Backend.
@@ -197,9 +199,9 @@ func (b *Backend) Close() error {
 }
 
 // Launch implements lab.Backend.
-func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance, error) {
+func (b *Backend) Launch(ctx context.Context, spec backend.LaunchSpec) (backend.Instance, error) {
 	args := []string{spec.ConfigFile}
-	if spec.Role == lab.SentinelRole {
+	if spec.Role == view.SentinelRole {
 		args = append(args, "--sentinel")
 		if spec.ByName { // no program is started here that could have a name; the argument has the same effect, in any place
 			args = node.SentinelArgs([]string{"--sentinel", spec.ConfigFile})
@@ -220,7 +222,7 @@ func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance
 		Args:   append(args, keepingDaemonize(spec.Options)...),
 		Bounds: bounds, Net: b.fabric.Node(spec.ID), Clock: nodeClock{b.clock}, Seed: b.nodeSeed(spec),
 		WorkDir: spec.Dir, NoSync: true, ClusterAtOnce: spec.Fresh, SentinelAge: spec.Age, SentinelTried: spec.Tried, Observe: func(e node.Event) {
-			spec.Observe(lab.Observation{At: e.At, Kind: e.Kind, Fields: e.Fields})
+			spec.Observe(view.Observation{At: e.At, Kind: e.Kind, Fields: e.Fields})
 		},
 		Ahead: func() time.Duration { return time.Duration(b.keyTimeOffset.Load()) },
 		Trouble: func(client, command string, hasKey func(string) bool) node.Trouble {
@@ -237,7 +239,7 @@ func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance
 		cfg.Disk = func() node.DiskTrouble { return node.DiskTrouble(spec.Disk()) }
 	}
 	if spec.DiskMet != nil {
-		cfg.DiskMet = func(t node.DiskTrouble) { spec.DiskMet(lab.DiskFault(t)) }
+		cfg.DiskMet = func(t node.DiskTrouble) { spec.DiskMet(backend.DiskFault(t)) }
 	}
 	b.instrumentNode(spec.ID, &cfg)
 	n, err := node.Start(ctx, cfg)

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/lab/backend"
+	"redislab/lab/view"
 	"redislab/node/config"
 	"redislab/node/config/confline"
 	"redislab/node/sentinel"
@@ -14,7 +14,7 @@ import (
 )
 
 // CheckConfig implements [backend.ConfigChecker] with the parser that the nodes start with.
-func (*Backend) CheckConfig(v version.Version, isSentinel bool, lines []string) (refused []backend.ConfigError) {
+func (*Backend) CheckConfig(v version.Version, isSentinel bool, lines []string) (refused []view.ConfigError) {
 	const maxErrors = 20
 	lines = slices.Clone(lines)
 	for i, line := range lines {
@@ -45,7 +45,7 @@ func dependsOnMachine(line string) bool {
 }
 
 // firstConfigError returns no Reason for a good configuration. isLast reports that any further error would only follow from this one.
-func firstConfigError(v version.Version, isSentinel bool, lines []string) (_ backend.ConfigError, isLast bool) {
+func firstConfigError(v version.Version, isSentinel bool, lines []string) (_ view.ConfigError, isLast bool) {
 	args := []string{"-"}
 	if isSentinel {
 		args = append(args, "--sentinel")
@@ -53,9 +53,9 @@ func firstConfigError(v version.Version, isSentinel bool, lines []string) (_ bac
 	noFiles := func(string) ([]byte, error) { return nil, config.ErrForbidden }
 	set, err := config.ParseFor(v, args, strings.NewReader(strings.Join(lines, "\n")), noFiles)
 	if fatal := (*config.FatalError)(nil); errors.As(err, &fatal) {
-		return backend.ConfigError{Line: fatal.Line, Reason: fatal.Reason}, false
+		return view.ConfigError{Line: fatal.Line, Reason: fatal.Reason}, false
 	} else if err != nil {
-		return backend.ConfigError{}, true
+		return view.ConfigError{}, true
 	}
 	var directives []sentinel.Directive
 	for _, line := range set.SentinelLines() {
@@ -63,7 +63,7 @@ func firstConfigError(v version.Version, isSentinel bool, lines []string) (_ bac
 	}
 	_, err = sentinel.Load(directives, sentinel.Config{Speaks: v})
 	if bad := (*sentinel.LoadError)(nil); errors.As(err, &bad) {
-		return backend.ConfigError{Line: bad.Directive.Line, Reason: bad.Reason}, strings.EqualFold(bad.Directive.Args[0], "monitor")
+		return view.ConfigError{Line: bad.Directive.Line, Reason: bad.Reason}, strings.EqualFold(bad.Directive.Args[0], "monitor")
 	}
-	return backend.ConfigError{}, true
+	return view.ConfigError{}, true
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 )
 
@@ -75,11 +76,11 @@ func TestFailoverClientsInsideAndOutside(t *testing.T) {
 // closeSignalBackend is a backend that tells when its lab begins to close: the first thing that Close does is to heal the links.
 type closeSignalBackend struct {
 	*inproc.Backend
-	lab.FaultPlane
+	backend.FaultPlane
 	onClose func()
 }
 
-func (c *closeSignalBackend) Faults() lab.FaultPlane { return c }
+func (c *closeSignalBackend) Faults() backend.FaultPlane { return c }
 
 func (c *closeSignalBackend) Heal() { c.onClose() }
 

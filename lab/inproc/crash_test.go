@@ -10,7 +10,9 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
+	"redislab/lab/view"
 	"redislab/node/event"
 )
 
@@ -22,12 +24,12 @@ type panickingBackend struct {
 	node, event, command string
 }
 
-func (f panickingBackend) Launch(ctx context.Context, s lab.LaunchSpec) (lab.Instance, error) {
+func (f panickingBackend) Launch(ctx context.Context, s backend.LaunchSpec) (backend.Instance, error) {
 	if s.ID != f.node {
 		return f.Backend.Launch(ctx, s)
 	}
 	observe, answer := s.Observe, s.Answer
-	s.Observe = func(o lab.Observation) {
+	s.Observe = func(o view.Observation) {
 		if o.Kind == f.event && f.armed.CompareAndSwap(true, false) {
 			panic("planted at " + o.Kind)
 		}

@@ -13,6 +13,7 @@ import (
 	"redislab/lab/internal/adopt"
 	"redislab/lab/internal/simtime"
 	"redislab/lab/netfault"
+	"redislab/lab/view"
 	"redislab/node"
 )
 
@@ -78,7 +79,7 @@ func playJob(t *testing.T, s explore.Settings, job explore.Job, bubble simtime.M
 	}
 	simtime.Run(t, bubble, 1, func(t *testing.T) {
 		b := Sim()
-		b.fabric.SetLatency(linkLatency, lab.ReplicationLink, lab.BusLink)
+		b.fabric.SetLatency(linkLatency, view.ReplicationLink, view.BusLink)
 		play(t, b, job.Topology(s))
 	})
 }
@@ -148,7 +149,7 @@ func (c *staggeredClock) stagger(d time.Duration) time.Duration {
 func processTimeBackend() *Backend {
 	b := &Backend{clock: clock.Wall{}, isSimulated: true, seed: 1}
 	b.fabric = netfault.New(b.clock, b.seed)
-	b.fabric.SetLatency(linkLatency, lab.ReplicationLink, lab.BusLink)
+	b.fabric.SetLatency(linkLatency, view.ReplicationLink, view.BusLink)
 	b.fabric.SetRequestLatency(requestLatency)
 	b.fabric.SilenceInUserSpace()
 	b.shortcut = b.fabric.NewShortcut()

@@ -5,12 +5,13 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/view"
 )
 
 func TestViewNamesTheNodeOfARedirectWithoutHost(t *testing.T) {
 	topology := lab.Cluster(3, 0, lab.Set("cluster-preferred-endpoint-type", "unknown-endpoint"))
 	inproc.Simulate(t, topology, func(t *testing.T, l *lab.Lab) {
-		r, ok := lab.ParseRedirect(l.MustNode("node-1").Do(t.Context(), "GET", "foo").Err().Error())
+		r, ok := view.ParseRedirect(l.MustNode("node-1").Do(t.Context(), "GET", "foo").Err().Error())
 		if !ok {
 			t.Fatal("node-1 didn't redirect")
 		}

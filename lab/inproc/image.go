@@ -7,19 +7,18 @@ import (
 	"hash/crc32"
 	"slices"
 
-	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/internal/lists"
 	"redislab/node"
 )
 
 // Hold implements [backend.Imager].
-func (b *Backend) Hold(ctx context.Context, instances []lab.Instance, visit func(backend.TakeImage) error) error {
+func (b *Backend) Hold(ctx context.Context, instances []backend.Instance, visit func(backend.TakeImage) error) error {
 	b.holding.Lock() // two callers that each held some of the nodes would wait for each other
 	defer b.holding.Unlock()
 	var visitErr error
 	err := node.Hold(ctx, lists.Map(instances, nodeOf), func(held []node.Held) {
-		visitErr = visit(func(inst lab.Instance, limit int64) (*backend.Image, error) {
+		visitErr = visit(func(inst backend.Instance, limit int64) (*backend.Image, error) {
 			return takeImage(held[slices.Index(instances, inst)], limit)
 		})
 	})
@@ -27,9 +26,9 @@ func (b *Backend) Hold(ctx context.Context, instances []lab.Instance, visit func
 }
 
 // IsLinked implements [backend.Imager].
-func (b *Backend) IsLinked(inst lab.Instance) bool { return nodeOf(inst).IsLinked() }
+func (b *Backend) IsLinked(inst backend.Instance) bool { return nodeOf(inst).IsLinked() }
 
-func nodeOf(inst lab.Instance) *node.Node { return inst.(*instance).node }
+func nodeOf(inst backend.Instance) *node.Node { return inst.(*instance).node }
 
 func takeImage(held node.Held, limit int64) (*backend.Image, error) {
 	image, err := held.Image(limit)

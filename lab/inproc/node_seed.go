@@ -6,7 +6,7 @@ import (
 	"hash/fnv"
 	"os"
 
-	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 // launchHistory is what makes each launch of a backend differ from the others.
@@ -18,7 +18,7 @@ type launchHistory struct {
 
 // nodeSeed returns a seed that is different for every node and each of its lives. That includes its lives in earlier
 // labs with the same folder: a replication ID that it drew again would join two unrelated histories.
-func (b *Backend) nodeSeed(spec lab.LaunchSpec) uint64 {
+func (b *Backend) nodeSeed(spec backend.LaunchSpec) uint64 {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.launches == nil {
@@ -36,7 +36,7 @@ func (b *Backend) nodeSeed(spec lab.LaunchSpec) uint64 {
 	return h.Sum64() | 1
 }
 
-func (h *launchHistory) add(spec lab.LaunchSpec) (pastLogLines int) {
+func (h *launchHistory) add(spec backend.LaunchSpec) (pastLogLines int) {
 	h.count++
 	if _, ok := h.pastLogLines[spec.ID]; !ok {
 		log, _ := os.ReadFile(spec.LogFile) // a new node has none

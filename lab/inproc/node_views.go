@@ -5,26 +5,26 @@ import (
 	"slices"
 	"strconv"
 
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/cluster"
 	"redislab/node/sentinel"
 )
 
-// SentinelView implements lab.SentinelInstance.
-func (i *instance) SentinelView() (lab.SentinelView, bool) {
+// SentinelView implements backend.SentinelInstance.
+func (i *instance) SentinelView() (view.SentinelView, bool) {
 	v, ok := i.node.SentinelView()
 	if !ok {
-		return lab.SentinelView{}, false
+		return view.SentinelView{}, false
 	}
-	out := lab.SentinelView{MyID: v.MyID, Epoch: v.CurrentEpoch, Tilt: v.Tilt}
+	out := view.SentinelView{MyID: v.MyID, Epoch: v.CurrentEpoch, Tilt: v.Tilt}
 	for j := range v.Masters {
 		out.Masters = append(out.Masters, toWatchView(&v.Masters[j]))
 	}
 	return out, true
 }
 
-func toWatchView(m *sentinel.MasterView) lab.WatchView {
-	w := lab.WatchView{
+func toWatchView(m *sentinel.MasterView) view.WatchView {
+	w := view.WatchView{
 		Name: m.Name, Addr: joinHostPort(m.Current.IP, m.Current.Port), Flags: m.Flags, SDown: m.SDown, ODown: m.ODown,
 		DownAfter: m.DownAfter, Timeout: m.Settings.FailoverTimeout, ConfigEpoch: m.ConfigEpoch, Quorum: m.Settings.Quorum,
 		Voters: m.Voters, Majority: m.Majority, Usable: m.Usable, Agree: m.Agree, VotedFor: m.VotedFor, VotedEpoch: m.VotedEpoch,
@@ -48,27 +48,27 @@ func toWatchView(m *sentinel.MasterView) lab.WatchView {
 	return w
 }
 
-func toSeenNode(v *sentinel.InstanceView) lab.SeenNode {
-	return lab.SeenNode{Name: v.Name, Addr: joinHostPort(v.Addr.IP, v.Addr.Port), Flags: v.Flags, SDown: v.SDown}
+func toSeenNode(v *sentinel.InstanceView) view.SeenNode {
+	return view.SeenNode{Name: v.Name, Addr: joinHostPort(v.Addr.IP, v.Addr.Port), Flags: v.Flags, SDown: v.SDown}
 }
 
 func joinHostPort(ip string, port int) string { return net.JoinHostPort(ip, strconv.Itoa(port)) }
 
-// ClusterView implements lab.ClusterInstance.
-func (i *instance) ClusterView() (lab.ClusterView, bool) {
-	var members []lab.Member
+// ClusterView implements backend.ClusterInstance.
+func (i *instance) ClusterView() (view.ClusterView, bool) {
+	var members []view.Member
 	v, ok := i.node.VisitClusterView(func(n *cluster.NodeView, count int) {
-		members = append(slices.Grow(members, count-len(members)), lab.Member{
+		members = append(slices.Grow(members, count-len(members)), view.Member{
 			ID: n.ID, Addr: joinHostPort(n.IP, n.Port), Flags: n.Flags, MasterID: n.Master, Epoch: n.ConfigEpoch, Linked: n.Connected,
 			Slots: n.Slots.Ranges(), Reports: n.Reports, Why: n.Why, HostName: n.Hostname,
 		})
 	})
 	if !ok {
-		return lab.ClusterView{}, false
+		return view.ClusterView{}, false
 	}
-	out := lab.ClusterView{OK: v.Up, Epoch: v.CurrentEpoch, Voted: v.VotedEpoch, Members: members}
+	out := view.ClusterView{OK: v.Up, Epoch: v.CurrentEpoch, Voted: v.VotedEpoch, Members: members}
 	for _, o := range v.Open {
-		open := lab.OpenSlot{Slot: o.Slot, From: v.ID, To: o.Node}
+		open := view.OpenSlot{Slot: o.Slot, From: v.ID, To: o.Node}
 		if o.Importing {
 			open.From, open.To = o.Node, v.ID
 		}

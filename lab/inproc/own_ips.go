@@ -6,14 +6,14 @@ import (
 )
 
 // PlaceAt implements backend.IPChanger.
-func (b *Backend) PlaceAt(s lab.NodeSpec, ip string, port int) (lab.Place, error) {
+func (b *Backend) PlaceAt(s backend.NodeSpec, ip string, port int) (backend.Place, error) {
 	if port == 0 && s.Port == 0 && b.heldPorts != nil {
 		err := b.heldPorts.take(s.PortGroup(), func(held int) (err error) {
 			port, err = b.fabric.CommonPort(s.PortGroup(), held, s.Cluster)
 			return err
 		})
 		if err != nil {
-			return lab.Place{}, err
+			return backend.Place{}, err
 		}
 	}
 	p, err := backend.PlaceOn(b.fabric, s, ip, port)
@@ -26,7 +26,7 @@ func (b *Backend) PlaceAt(s lab.NodeSpec, ip string, port int) (lab.Place, error
 }
 
 // Vacate implements backend.IPChanger.
-func (b *Backend) Vacate(p lab.Place) {
+func (b *Backend) Vacate(p backend.Place) {
 	b.fabric.Vacate(p.Addr)
 	b.fabric.Vacate(p.Bus)
 }

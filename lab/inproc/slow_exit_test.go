@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 )
 
@@ -14,13 +15,13 @@ import (
 type slowExitBackend struct{ *inproc.Backend }
 
 type slowExitInstance struct {
-	lab.Instance
+	backend.Instance
 	done chan struct{}
 }
 
 func (i slowExitInstance) Done() <-chan struct{} { return i.done }
 
-func (b slowExitBackend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance, error) {
+func (b slowExitBackend) Launch(ctx context.Context, spec backend.LaunchSpec) (backend.Instance, error) {
 	instance, err := b.Backend.Launch(ctx, spec)
 	if err != nil {
 		return nil, err

@@ -11,22 +11,23 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 )
 
 // busyBackend is a backend in real time, as far as the lab knows. Inside a bubble, the test decides how late its machine is.
 type busyBackend struct {
 	*inproc.Backend
-	beforeLaunch func(id string, running map[string]lab.Instance)
-	running      map[string]lab.Instance
+	beforeLaunch func(id string, running map[string]backend.Instance)
+	running      map[string]backend.Instance
 	pingTime     atomic.Int64
 }
 
-func newBusyBackend(beforeLaunch func(id string, running map[string]lab.Instance)) *busyBackend {
-	return &busyBackend{Backend: inproc.New(inproc.Apart(64 << 20)), beforeLaunch: beforeLaunch, running: map[string]lab.Instance{}}
+func newBusyBackend(beforeLaunch func(id string, running map[string]backend.Instance)) *busyBackend {
+	return &busyBackend{Backend: inproc.New(inproc.Apart(64 << 20)), beforeLaunch: beforeLaunch, running: map[string]backend.Instance{}}
 }
 
-func (b *busyBackend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance, error) {
+func (b *busyBackend) Launch(ctx context.Context, spec backend.LaunchSpec) (backend.Instance, error) {
 	if b.beforeLaunch != nil {
 		b.beforeLaunch(spec.ID, b.running)
 	}
@@ -39,7 +40,7 @@ func (b *busyBackend) Ping(context.Context) { time.Sleep(time.Duration(b.pingTim
 
 // stallBefore returns a backend on which node-1 stalls for 12 s before the given node is launched, and goes on stalling for 6 s after that.
 func stallBefore(t *testing.T, last string) *busyBackend {
-	return newBusyBackend(func(id string, running map[string]lab.Instance) {
+	return newBusyBackend(func(id string, running map[string]backend.Instance) {
 		if id != last {
 			return
 		}

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/sweep"
 )
 
@@ -24,7 +25,7 @@ import (
 // sweep.InRealTime chooses another backend. The manual is lab/SWEEP.md.
 func Sweep(t *testing.T, topology lab.Topology, body sweep.Body, opts ...sweep.Option) sweep.Report {
 	t.Helper()
-	newBackend := func() lab.Backend {
+	newBackend := func() backend.Backend {
 		b := Sim()
 		b.isStaggered = true
 		return b

@@ -7,9 +7,10 @@ import (
 	"testing"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 )
 
-func testNewIPWithSharedIPs(t *testing.T, b lab.Backend) {
+func testNewIPWithSharedIPs(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.OneToMany(2), b)
 	ctx := withTimeout(t, waitTimeout)
 	master, mover, taker := l.MustNode("node-1"), l.MustNode("node-2"), l.MustNode("node-3")
@@ -37,7 +38,7 @@ func wantOutsideDialToFail(t *testing.T, addr string) {
 	}
 }
 
-func testNewIPInASecuredCluster(t *testing.T, b lab.Backend) {
+func testNewIPInASecuredCluster(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.Cluster(3, 0).With(lab.Set("ips", "changing")), b, lab.WithTLS())
 	ctx := withTimeout(t, waitTimeout)
 	mover, peer := l.MustNode("node-1"), l.MustNode("node-2")

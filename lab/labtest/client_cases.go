@@ -10,20 +10,21 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/node/version"
 )
 
 func clientCases() []testCase {
 	return []testCase{
 		{name: "ledger/finds-what-a-kill-lost", body: testLedgerFindsLostWrites},
-		{name: "ledger/finds-stale-reads", requiredCapabilities: []lab.Capability{lab.CanFault}, body: testLedgerFindsStaleReads},
+		{name: "ledger/finds-stale-reads", requiredCapabilities: []backend.Capability{backend.CanFault}, body: testLedgerFindsStaleReads},
 		{name: "observer/tells-what-a-client-saw", body: testObserverRecords},
-		{name: "remote-client/is-a-stranger", requiredCapabilities: []lab.Capability{lab.CanHosts}, body: testRemoteClientAddress},
-		{name: "connections/of-clients", requiredCapabilities: []lab.Capability{lab.CanFault}, body: testConnections},
+		{name: "remote-client/is-a-stranger", requiredCapabilities: []backend.Capability{backend.CanHosts}, body: testRemoteClientAddress},
+		{name: "connections/of-clients", requiredCapabilities: []backend.Capability{backend.CanFault}, body: testConnections},
 	}
 }
 
-func testConnections(t *testing.T, b lab.Backend) {
+func testConnections(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.OneToOne(), b)
 	n, ctx := l.MustNode("node-1"), withTimeout(t, waitTimeout)
 	must(t, n.Do(ctx, "SET", "a", 1).Err())
@@ -43,7 +44,7 @@ func testConnections(t *testing.T, b lab.Backend) {
 	}
 }
 
-func testLedgerFindsLostWrites(t *testing.T, b lab.Backend) {
+func testLedgerFindsLostWrites(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.Single(), b)
 	n, g, ctx := l.MustNode("node-1"), l.Ledger(), withTimeout(t, waitTimeout)
 	for range 3 {
@@ -70,7 +71,7 @@ func testLedgerFindsLostWrites(t *testing.T, b lab.Backend) {
 	}
 }
 
-func testLedgerFindsStaleReads(t *testing.T, b lab.Backend) {
+func testLedgerFindsStaleReads(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.OneToOne(), b)
 	m, r, g, ctx := l.MustNode("node-1"), l.MustNode("node-2"), l.Ledger(), withTimeout(t, waitTimeout)
 	_, err := g.Write(ctx, m.Client(), "k")
@@ -88,7 +89,7 @@ func testLedgerFindsStaleReads(t *testing.T, b lab.Backend) {
 	wantEqual(t, "the stamp that was read", seen, 1)
 }
 
-func testObserverRecords(t *testing.T, b lab.Backend) {
+func testObserverRecords(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.OneToOne(), b)
 	m, ctx := l.MustNode("node-1"), withTimeout(t, waitTimeout)
 	o := l.NewObserver()
@@ -117,7 +118,7 @@ func testObserverRecords(t *testing.T, b lab.Backend) {
 	}
 }
 
-func testRemoteClientAddress(t *testing.T, b lab.Backend) {
+func testRemoteClientAddress(t *testing.T, b backend.Backend) {
 	topology, c := lab.Single(), b.Capabilities()
 	if !c.RealRedis {
 		topology = topology.With(lab.Speaks("7.0"))

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 func closeCases() []testCase {
@@ -23,7 +24,7 @@ func countOpenFiles() int {
 	return len(entries)
 }
 
-func testCloseLeavesNothing(t *testing.T, b lab.Backend) {
+func testCloseLeavesNothing(t *testing.T, b backend.Backend) {
 	if c, err := net.Listen("tcp", "127.0.0.1:0"); err == nil { // the runtime opens what it keeps
 		_ = c.Close()
 	}
@@ -61,7 +62,7 @@ func isProcessRunning(pid int) bool {
 	return err == nil && p.Signal(syscall.Signal(0)) == nil
 }
 
-func testCloseInAnyNodeState(t *testing.T, b lab.Backend) {
+func testCloseInAnyNodeState(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.OneToMany(3), b)
 	must(t, l.MustNode("node-2").Kill())
 	must(t, l.MustNode("node-3").Stop(withTimeout(t, waitTimeout)))
@@ -76,13 +77,13 @@ func testCloseInAnyNodeState(t *testing.T, b lab.Backend) {
 	must(t, l.Close())
 }
 
-func testCallsFailAfterClose(t *testing.T, b lab.Backend) {
+func testCallsFailAfterClose(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.Single(), b)
 	n := l.MustNode("node-1")
 	must(t, l.Close())
 	wantError(t, n.Do(withTimeout(t, waitTimeout), "PING").Err(), "")
 	wantErrorIs(t, n.Restart(withTimeout(t, waitTimeout)), lab.ErrClosed)
-	_, err := l.AddNode(withTimeout(t, waitTimeout), lab.NodeSpec{ID: "late"})
+	_, err := l.AddNode(withTimeout(t, waitTimeout), backend.NodeSpec{ID: "late"})
 	wantErrorIs(t, err, lab.ErrClosed)
 	wantErrorIs(t, l.WaitReady(withTimeout(t, waitTimeout)), lab.ErrClosed)
 	_, err = os.Stat(l.Dir())

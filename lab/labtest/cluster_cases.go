@@ -10,11 +10,13 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 )
 
 func clusterCases() []testCase {
-	mode := []lab.Capability{lab.CanCluster}
-	faults := []lab.Capability{lab.CanCluster, lab.CanFault}
+	mode := []backend.Capability{backend.CanCluster}
+	faults := []backend.Capability{backend.CanCluster, backend.CanFault}
 	return []testCase{
 		{name: "cluster/failover-and-return", requiredCapabilities: mode, body: testClusterFailover, isSlow: true},
 		{name: "cluster/created-by-hand", requiredCapabilities: mode, body: testClusterCreate, isSlow: true},
@@ -26,7 +28,7 @@ func clusterCases() []testCase {
 		{name: "cluster/kept-folder", requiredCapabilities: mode, body: testClusterInReusedDir, isSlow: true},
 		{name: "cluster/partition-with-a-minority", requiredCapabilities: faults, body: testClusterPartition, isSlow: true},
 		{name: "cluster/cut-class-bus", requiredCapabilities: faults, body: testClusterBusCut, isSlow: true},
-		{name: "cluster/recorded-bus", requiredCapabilities: []lab.Capability{lab.CanCluster, lab.CanRecord}, body: testBusRecorder, isSlow: true},
+		{name: "cluster/recorded-bus", requiredCapabilities: []backend.Capability{backend.CanCluster, backend.CanRecord}, body: testBusRecorder, isSlow: true},
 	}
 }
 
@@ -41,11 +43,11 @@ func clusterWithNodeTimeout(timeout string) lab.Topology {
 	return lab.Cluster(3, 1, lab.Set("cluster-node-timeout", timeout))
 }
 
-func testClusterFailover(t *testing.T, b lab.Backend) {
+func testClusterFailover(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, shortTimeoutCluster(), b)
 	ctx, g, o := withTimeout(t, time.Minute), l.Ledger(), l.NewObserver()
 	c := o.ClusterClient()
-	keys := []string{lab.KeyIn(0), lab.KeyIn(8000), lab.KeyIn(16383)} // one of each master
+	keys := []string{view.KeyIn(0), view.KeyIn(8000), view.KeyIn(16383)} // one of each master
 	for _, k := range keys {
 		_, err := g.Write(ctx, c, k)
 		must(t, err)
@@ -81,48 +83,48 @@ func testClusterFailover(t *testing.T, b lab.Backend) {
 // suspicions that came to nothing.
 func checkElectionEvents(t *testing.T, l *lab.Lab) {
 	t.Helper()
-	var got []lab.Failover
+	var got []view.Failover
 	await(t, "the events tell the election", func() (any, bool) {
-		got = slices.DeleteFunc(lab.Elections(l.Events()), func(f lab.Failover) bool { return !f.Done })
+		got = slices.DeleteFunc(view.Elections(l.Events()), func(f view.Failover) bool { return !f.Done })
 		if len(got) != 1 {
 			return got, false
 		}
-		_, back := got[0].First(lab.StageDemoted)
+		_, back := got[0].First(view.StageDemoted)
 		return got[0].Stages, back
 	})
-	for _, name := range []string{lab.StageFault, lab.StageOutage, lab.StagePFail, lab.StageFail, lab.StageDelay, lab.StageTry, lab.StageVote,
-		lab.StageElected, lab.StageWrites} {
+	for _, name := range []string{view.StageFault, view.StageOutage, view.StagePFail, view.StageFail, view.StageDelay, view.StageTry, view.StageVote,
+		view.StageElected, view.StageWrites} {
 		if _, ok := got[0].First(name); !ok {
 			t.Errorf("no stage %s in %+v", name, got[0].Stages)
 		}
 	}
-	if d, ok := got[0].Between(lab.StageFault, lab.StageFail); !ok || d < 1900*time.Millisecond || got[0].Master != "node-1" {
+	if d, ok := got[0].Between(view.StageFault, view.StageFail); !ok || d < 1900*time.Millisecond || got[0].Master != "node-1" {
 		t.Errorf("%s was down after %v; want node-1, after at least 1.9s", got[0].Master, d)
 	}
 }
 
-func testWhyNoElection(t *testing.T, b lab.Backend) {
+func testWhyNoElection(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, shortTimeoutCluster(), b)
 	has := func(master, rule string) func() (any, bool) {
 		return func() (any, bool) {
 			why := l.WhyNoElection(master)
-			return why, slices.ContainsFunc(why["node-3"], func(r lab.Reason) bool { return r.Rule == rule })
+			return why, slices.ContainsFunc(why["node-3"], func(r view.Reason) bool { return r.Rule == rule })
 		}
 	}
-	await(t, "the reason that the master answers", has("node-1", lab.RuleNotDown))
+	await(t, "the reason that the master answers", has("node-1", view.RuleNotDown))
 	must(t, l.MustNode("node-5").Kill())
 	must(t, l.MustNode("node-1").Kill())
-	await(t, "the reason that no replica is left", has("node-1", lab.RuleNoReplica))
+	await(t, "the reason that no replica is left", has("node-1", view.RuleNoReplica))
 	wantError(t, l.RemoveNode(t.Context(), "node-1"), "it is killed and still has slots [0-5460]")
 	must(t, l.MustNode("node-2").Kill())
-	await(t, "the reason that a majority of masters is missing", has("node-2", lab.RuleNoMajority))
+	await(t, "the reason that a majority of masters is missing", has("node-2", view.RuleNoMajority))
 	await(t, "a wait for a new master that ends with the reason", func() (any, bool) {
-		_, err := l.WaitMasterOf(withTimeout(t, time.Second), lab.KeyIn(0), l.MustNode("node-1"))
+		_, err := l.WaitMasterOf(withTimeout(t, time.Second), view.KeyIn(0), l.MustNode("node-1"))
 		return err, err != nil && strings.Contains(err.Error(), "is killed (node-3: ")
 	})
 }
 
-func testClusterCreate(t *testing.T, b lab.Backend) {
+func testClusterCreate(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, longTimeoutCluster().Unassembled(), b)
 	if v := l.View(t.Context()); len(v.Nodes[0].Cluster.Members) != 1 || len(v.SlotMap()) != 1 || v.SlotMap()[0].Node != "" {
 		t.Errorf("before it is created: %+v, want one member and no owner of slots", v.Nodes[0].Cluster)
@@ -146,7 +148,7 @@ func startLoad(t *testing.T, l *lab.Lab, o *lab.Observer) (stop func()) {
 	must(t, c.Ping(ctx).Err()) // connect once before others share the client
 	work.Go(func() {
 		for i := 0; ctx.Err() == nil; i++ {
-			key := lab.KeyIn(i * 97 % 256)
+			key := view.KeyIn(i * 97 % 256)
 			_, err := g.Write(context.WithoutCancel(ctx), c, key)
 			if err == nil {
 				_, err = g.Read(context.WithoutCancel(ctx), c, key)
@@ -165,12 +167,12 @@ func startLoad(t *testing.T, l *lab.Lab, o *lab.Observer) (stop func()) {
 	}
 }
 
-func testClusterReshard(t *testing.T, b lab.Backend) {
+func testClusterReshard(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, longTimeoutCluster(), b)
 	ctx, o := withTimeout(t, time.Minute), l.NewObserver()
 	c := l.ClusterClient()
 	for i := range 100 {
-		must(t, c.Set(ctx, fmt.Sprintf("%s%d", lab.KeyIn(i), i), i, 0).Err())
+		must(t, c.Set(ctx, fmt.Sprintf("%s%d", view.KeyIn(i), i), i, 0).Err())
 	}
 	stop := startLoad(t, l, o)
 	defer stop()
@@ -185,7 +187,7 @@ func testClusterReshard(t *testing.T, b lab.Backend) {
 		t.Errorf("moved %+v in %+v; want 100 slots and at least 100 keys, in several steps", moved, steps)
 	}
 	ended, cancel := context.WithCancel(ctx)
-	moved, err = l.MoveSlots(ended, lab.Move{To: "node-3", Slots: []lab.Slots{{First: 0, Last: 99}}, Progress: func(lab.Moved) { cancel() }})
+	moved, err = l.MoveSlots(ended, lab.Move{To: "node-3", Slots: []view.Slots{{First: 0, Last: 99}}, Progress: func(lab.Moved) { cancel() }})
 	if err == nil || moved.Slots == 0 || moved.Slots == 100 {
 		t.Errorf("cancelled after %+v: %v, want an error after some of the slots", moved, err)
 	}
@@ -199,7 +201,7 @@ func testClusterReshard(t *testing.T, b lab.Backend) {
 	if seen.Redirects == 0 || len(seen.Outages) != 0 {
 		t.Errorf("the client saw %+v, want redirects and no outage", seen)
 	}
-	if !b.Capabilities().Has(lab.CanSim) { // on a busy machine a reply or the news of a slot's owner may come late
+	if !b.Capabilities().Has(backend.CanSim) { // on a busy machine a reply or the news of a slot's owner may come late
 		retried = seen.Errors["timeout"] + seen.Errors["CLUSTERDOWN"]
 	}
 	for _, c := range l.View(ctx).Clients {
@@ -207,12 +209,12 @@ func testClusterReshard(t *testing.T, b lab.Backend) {
 			t.Errorf("the picture shows %+v after the errors %v, want at most %d failures", c, seen.Errors, retried)
 		}
 	}
-	wantEqual(t, "the master of slot 0", l.MasterOf(t, lab.KeyIn(0)).ID(), "node-3")
+	wantEqual(t, "the master of slot 0", l.MasterOf(t, view.KeyIn(0)).ID(), "node-3")
 }
 
-func testClusterOpenSlot(t *testing.T, b lab.Backend) {
+func testClusterOpenSlot(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, longTimeoutCluster(), b)
-	ctx, tag := withTimeout(t, time.Minute), lab.KeyIn(7)
+	ctx, tag := withTimeout(t, time.Minute), view.KeyIn(7)
 	from, to := l.MustNode("node-1"), l.MustNode("node-2")
 	for i := range 4 {
 		mustSet(t, from, fmt.Sprint(tag, i), "v")
@@ -232,7 +234,7 @@ func testClusterOpenSlot(t *testing.T, b lab.Backend) {
 	await(t, "the view shows the open slot on both sides", func() (any, bool) {
 		v := l.View(ctx)
 		a, z := v.Nodes[0].Cluster.Open, v.Nodes[1].Cluster.Open
-		want := lab.OpenSlot{Slot: 7, From: "node-1", To: "node-2"}
+		want := view.OpenSlot{Slot: 7, From: "node-1", To: "node-2"}
 		return v.Nodes, len(a) == 1 && len(z) == 1 && a[0] == want && z[0] == want
 	})
 	checkProbesNotCounted(t, from, tag)
@@ -278,9 +280,9 @@ func checkProbesNotCounted(t *testing.T, n *lab.Node, tag string) {
 	wantEqual(t, "calls of CLUSTER KEYSLOT", counts()[2], before[2]+1)
 }
 
-func testClusterManualFailover(t *testing.T, b lab.Backend) {
+func testClusterManualFailover(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, longTimeoutCluster(), b)
-	ctx, o, key := withTimeout(t, time.Minute), l.NewObserver(), lab.KeyIn(0)
+	ctx, o, key := withTimeout(t, time.Minute), l.NewObserver(), view.KeyIn(0)
 	stop := startLoad(t, l, o)
 	defer stop()
 	old, replica := l.MasterOf(t, key), l.ReplicaOf(t, key)
@@ -296,15 +298,15 @@ func testClusterManualFailover(t *testing.T, b lab.Backend) {
 	}
 }
 
-func testClusterAddNodes(t *testing.T, b lab.Backend) {
+func testClusterAddNodes(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, longTimeoutCluster(), b)
 	ctx := withTimeout(t, time.Minute)
-	n, err := l.AddNode(ctx, lab.NodeSpec{ID: "node-7", Cluster: true})
+	n, err := l.AddNode(ctx, backend.NodeSpec{ID: "node-7", Cluster: true})
 	must(t, err)
-	_, err = l.MoveSlots(ctx, lab.Move{To: "node-7", Slots: []lab.Slots{{First: 50, Last: 50}, {First: 6000, Last: 6000}}})
+	_, err = l.MoveSlots(ctx, lab.Move{To: "node-7", Slots: []view.Slots{{First: 50, Last: 50}, {First: 6000, Last: 6000}}})
 	must(t, err)
 	must(t, l.WaitReady(ctx))
-	key := lab.KeyIn(50)
+	key := view.KeyIn(50)
 	mustSet(t, n, key, "v")
 	addSlowLoadingReplica(t, l, "node-8", n, key)
 	must(t, l.WaitReady(ctx))
@@ -329,7 +331,7 @@ func addSlowLoadingReplica(t *testing.T, l *lab.Lab, id string, master *lab.Node
 	for i := range 100 {
 		mustSet(t, master, fmt.Sprint(tag, i), "v")
 	}
-	n, err := l.AddNode(ctx, lab.NodeSpec{ID: id, Cluster: true, Directives: []lab.Directive{
+	n, err := l.AddNode(ctx, backend.NodeSpec{ID: id, Cluster: true, Directives: []backend.Directive{
 		{Name: "key-load-delay", Value: "5000"}, // µs
 		{Name: "loading-process-events-interval-bytes", Value: "1024"},
 	}})
@@ -343,8 +345,8 @@ func addSlowLoadingReplica(t *testing.T, l *lab.Lab, id string, master *lab.Node
 }
 
 // testClusterInReusedDir starts a cluster again in its old folder, on other ports.
-func testClusterInReusedDir(t *testing.T, b lab.Backend) {
-	dir, ctx, key := t.TempDir(), withTimeout(t, time.Minute), lab.KeyIn(0)
+func testClusterInReusedDir(t *testing.T, b backend.Backend) {
+	dir, ctx, key := t.TempDir(), withTimeout(t, time.Minute), view.KeyIn(0)
 	l := lab.Run(t, longTimeoutCluster(), nopCloseBackend{b}, lab.Dir(dir))
 	_, err := l.MoveSlots(ctx, lab.Move{To: "node-2", From: "node-1", Count: 1})
 	must(t, err)
@@ -354,9 +356,9 @@ func testClusterInReusedDir(t *testing.T, b lab.Backend) {
 	wantEqual(t, "the master of slot 0", l.MasterOf(t, key).ID(), "node-2")
 }
 
-func testClusterPartition(t *testing.T, b lab.Backend) {
+func testClusterPartition(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, shortTimeoutCluster(), b)
-	ctx, key := withTimeout(t, time.Minute), lab.KeyIn(0)
+	ctx, key := withTimeout(t, time.Minute), view.KeyIn(0)
 	old := l.MasterOf(t, key)
 	must(t, l.Partition([]string{"node-1", "node-4"}, []string{"node-2", "node-3", "node-5", "node-6"}))
 	now, err := l.WaitMasterOf(ctx, key, old)
@@ -369,17 +371,17 @@ func testClusterPartition(t *testing.T, b lab.Backend) {
 	mustSet(t, now, key, "v")
 	must(t, l.Heal())
 	must(t, l.WaitReady(ctx))
-	if role, err := old.Role(ctx); role != lab.Replica || err != nil {
-		t.Errorf("the minority's master is %s after healing, %v; want %v, no error", role, err, lab.Replica)
+	if role, err := old.Role(ctx); role != view.Replica || err != nil {
+		t.Errorf("the minority's master is %s after healing, %v; want %v, no error", role, err, view.Replica)
 	}
 }
 
 // testClusterBusCut cuts a master off from the bus only. Its replica still gets its data, and then replaces it.
-func testClusterBusCut(t *testing.T, b lab.Backend) {
+func testClusterBusCut(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, shortTimeoutCluster(), b)
-	ctx, key := withTimeout(t, time.Minute), lab.KeyIn(0)
+	ctx, key := withTimeout(t, time.Minute), view.KeyIn(0)
 	old := l.MasterOf(t, key)
-	must(t, l.CutOneWay("node-1", "*", lab.BusLink))
+	must(t, l.CutOneWay("node-1", "*", view.BusLink))
 	must(t, old.Do(ctx, "SET", key, "v").Err()) // it has not noticed the cut yet
 	now, err := l.WaitMasterOf(ctx, key, old)
 	must(t, err)
@@ -389,7 +391,7 @@ func testClusterBusCut(t *testing.T, b lab.Backend) {
 }
 
 // testBusRecorder checks that the recorder shows what nodes tell each other about a PUBLISH and about a dead node.
-func testBusRecorder(t *testing.T, b lab.Backend) {
+func testBusRecorder(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.Cluster(3, 0, lab.Set("cluster-node-timeout", "1000")), b)
 	rec, err := l.RecordBus()
 	must(t, err)

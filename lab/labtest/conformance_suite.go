@@ -11,12 +11,13 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 // Subject is a backend under test.
 type Subject struct {
 	// New returns a new backend. It is called within the bubble, if there is one.
-	New func(t testing.TB) lab.Backend
+	New func(t testing.TB) backend.Backend
 	// Bubble runs a case in a testing/synctest bubble; nil for wall time.
 	Bubble func(t *testing.T, body func(t *testing.T))
 	// Sample makes a short run take only every fourth case, for a backend that shares most of its code with another one.
@@ -28,8 +29,8 @@ type Subject struct {
 // testCase is one thing that a backend must do.
 type testCase struct {
 	name                 string
-	requiredCapabilities []lab.Capability
-	body                 func(t *testing.T, b lab.Backend)
+	requiredCapabilities []backend.Capability
+	body                 func(t *testing.T, b backend.Backend)
 	isSlow               bool // it waits for seconds, so it may run in parallel with others like it
 }
 

@@ -8,26 +8,28 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 )
 
 func faultCases() []testCase {
-	faults := []lab.Capability{lab.CanFault}
+	faults := []backend.Capability{backend.CanFault}
 	return []testCase{
-		{name: "fault/lose-reply", requiredCapabilities: []lab.Capability{lab.CanLoseReply}, body: testLostReply},
+		{name: "fault/lose-reply", requiredCapabilities: []backend.Capability{backend.CanLoseReply}, body: testLostReply},
 		{name: "fault/cut-and-heal", requiredCapabilities: faults, body: testCutAndHeal},
 		{name: "fault/cut-class-client", requiredCapabilities: faults, body: testCutClient},
 		{name: "fault/isolate-leaves-both-sides-alive", requiredCapabilities: faults, body: testIsolate},
 		{name: "fault/partition", requiredCapabilities: faults, body: testPartition},
 		{name: "fault/outlives-a-restart", requiredCapabilities: faults, body: testFaultOutlivesRestart},
 		{name: "fault/reconnect-over-a-cut-link", requiredCapabilities: faults, body: testCutBeforeConnect},
-		{name: "fault/one-way", requiredCapabilities: []lab.Capability{lab.CanFault, lab.CanOneWay}, body: testOneWayCut},
-		{name: "fault/delay", requiredCapabilities: []lab.Capability{lab.CanFault, lab.CanDelay}, body: testLinkDelay},
-		{name: "fault/drop", requiredCapabilities: []lab.Capability{lab.CanFault, lab.CanDelay}, body: testPacketDrop},
-		{name: "fault/record", requiredCapabilities: append(faults, lab.CanOneWay, lab.CanDelay), body: testRecord},
+		{name: "fault/one-way", requiredCapabilities: []backend.Capability{backend.CanFault, backend.CanOneWay}, body: testOneWayCut},
+		{name: "fault/delay", requiredCapabilities: []backend.Capability{backend.CanFault, backend.CanDelay}, body: testLinkDelay},
+		{name: "fault/drop", requiredCapabilities: []backend.Capability{backend.CanFault, backend.CanDelay}, body: testPacketDrop},
+		{name: "fault/record", requiredCapabilities: append(faults, backend.CanOneWay, backend.CanDelay), body: testRecord},
 		{name: "fault/bad-words", requiredCapabilities: faults, body: testInvalidFaults},
 		{name: "fault/unsupported-is-said", body: testUnsupportedFaults},
-		{name: "fault/new-ip-with-shared-ips", requiredCapabilities: []lab.Capability{lab.CanChangeIP}, body: testNewIPWithSharedIPs, isSlow: true},
-		{name: "fault/new-ip-in-a-secured-cluster", requiredCapabilities: []lab.Capability{lab.CanChangeIP, lab.CanCluster}, body: testNewIPInASecuredCluster, isSlow: true},
+		{name: "fault/new-ip-with-shared-ips", requiredCapabilities: []backend.Capability{backend.CanChangeIP}, body: testNewIPWithSharedIPs, isSlow: true},
+		{name: "fault/new-ip-in-a-secured-cluster", requiredCapabilities: []backend.Capability{backend.CanChangeIP, backend.CanCluster}, body: testNewIPInASecuredCluster, isSlow: true},
 	}
 }
 
@@ -35,7 +37,7 @@ func faultCases() []testCase {
 // good one passes.
 const quietPeriod = 150 * time.Millisecond
 
-func testCutAndHeal(t *testing.T, b lab.Backend) {
+func testCutAndHeal(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.OneToMany(2), b)
 	m, r := l.MustNode("node-1"), l.MustNode("node-2")
 	must(t, l.Cut("node-1", "node-2"))
@@ -44,14 +46,14 @@ func testCutAndHeal(t *testing.T, b lab.Backend) {
 	mustSet(t, m, "k", "v")
 	wantAcks(t, m, 2, quietPeriod, 1)
 	wantValue(t, r, "k", "(redis: nil)") // and it answers its clients
-	marked := slices.ContainsFunc(l.View(t.Context()).Links, func(k lab.LinkView) bool { return k.From == "node-2" && len(k.Faults) == 1 })
+	marked := slices.ContainsFunc(l.View(t.Context()).Links, func(k view.LinkView) bool { return k.From == "node-2" && len(k.Faults) == 1 })
 	wantEqual(t, "the view shows the cut", marked, true)
 	must(t, l.Heal())
 	wantAcks(t, m, 2, waitTimeout, 2)
 	wantValue(t, r, "k", "v")
 }
 
-func testCutClient(t *testing.T, b lab.Backend) {
+func testCutClient(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.OneToOne(), b)
 	m := l.MustNode("node-1")
 	east := l.NamedClient("client-east", m)
@@ -70,7 +72,7 @@ func testCutClient(t *testing.T, b lab.Backend) {
 	must(t, m.Do(withTimeout(t, waitTimeout), "PING").Err())
 }
 
-func testIsolate(t *testing.T, b lab.Backend) {
+func testIsolate(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.OneToMany(2), b)
 	m := l.MustNode("node-1")
 	must(t, l.Isolate("node-1"))
@@ -83,7 +85,7 @@ func testIsolate(t *testing.T, b lab.Backend) {
 	wantAcks(t, m, 2, waitTimeout, 2)
 }
 
-func testPartition(t *testing.T, b lab.Backend) {
+func testPartition(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.OneToMany(3), b)
 	m := l.MustNode("node-1")
 	must(t, l.Partition([]string{"node-1", "node-2"}, []string{"node-3", "node-4"}))
@@ -96,7 +98,7 @@ func testPartition(t *testing.T, b lab.Backend) {
 	wantAcks(t, m, 3, waitTimeout, 3)
 }
 
-func testFaultOutlivesRestart(t *testing.T, b lab.Backend) {
+func testFaultOutlivesRestart(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.OneToOne(), b)
 	m, r := l.MustNode("node-1"), l.MustNode("node-2")
 	must(t, l.Do(t.Context(), "cut node-1 node-2 replication"))
@@ -109,10 +111,10 @@ func testFaultOutlivesRestart(t *testing.T, b lab.Backend) {
 	must(t, l.WaitReady(withTimeout(t, 2*waitTimeout)))
 }
 
-func testCutBeforeConnect(t *testing.T, b lab.Backend) {
+func testCutBeforeConnect(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.Single(), b)
 	must(t, l.Cut("*", "node-1"))
-	r, err := l.AddNode(withTimeout(t, waitTimeout), lab.NodeSpec{ID: "late", Follows: "node-1"})
+	r, err := l.AddNode(withTimeout(t, waitTimeout), backend.NodeSpec{ID: "late", Follows: "node-1"})
 	must(t, err)
 	mustSet(t, l.MustNode("node-1"), "k", "v")
 	wantValue(t, r, "k", "(redis: nil)")
@@ -120,7 +122,7 @@ func testCutBeforeConnect(t *testing.T, b lab.Backend) {
 	await(t, "the replica to sync", func() (any, bool) { v := mustGet(t, r, "k"); return v, v == "v" })
 }
 
-func testOneWayCut(t *testing.T, b lab.Backend) {
+func testOneWayCut(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.OneToOne(), b)
 	m, r := l.MustNode("node-1"), l.MustNode("node-2")
 	wantAcks(t, m, 1, waitTimeout, 1)        // a diskless sync streams only after the first acknowledgement
@@ -137,7 +139,7 @@ func testOneWayCut(t *testing.T, b lab.Backend) {
 	wantAcks(t, m, 1, waitTimeout, 1)
 }
 
-func testLinkDelay(t *testing.T, b lab.Backend) {
+func testLinkDelay(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.OneToOne(), b)
 	m := l.MustNode("node-1")
 	must(t, l.Delay("node-1", "node-2", quietPeriod))
@@ -149,7 +151,7 @@ func testLinkDelay(t *testing.T, b lab.Backend) {
 	must(t, l.Heal())
 }
 
-func testPacketDrop(t *testing.T, b lab.Backend) {
+func testPacketDrop(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.OneToOne(), b)
 	m := l.MustNode("node-1")
 	must(t, l.Drop("node-1", "node-2", 1))
@@ -158,7 +160,7 @@ func testPacketDrop(t *testing.T, b lab.Backend) {
 	wantAcks(t, m, 1, waitTimeout, 1)
 }
 
-func testInvalidFaults(t *testing.T, b lab.Backend) {
+func testInvalidFaults(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.OneToOne(), b)
 	for _, err := range []error{
 		l.Cut("node-1", "nobody"),
@@ -177,7 +179,7 @@ func testInvalidFaults(t *testing.T, b lab.Backend) {
 	wantEqual(t, "the faults", fmt.Sprint(l.Faults()), "[]")
 }
 
-func testUnsupportedFaults(t *testing.T, b lab.Backend) {
+func testUnsupportedFaults(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.OneToOne(), b)
 	has := b.Capabilities()
 	for _, c := range []struct {
@@ -201,7 +203,7 @@ func testUnsupportedFaults(t *testing.T, b lab.Backend) {
 	wantEqual(t, "the clock can be controlled", ok, has.ClockControl)
 }
 
-func testLostReply(t *testing.T, b lab.Backend) {
+func testLostReply(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.Single(), b)
 	ctx, n := withTimeout(t, waitTimeout), l.MustNode("node-1")
 	for i, line := range []string{"lose-reply node-1 incr", "lose-reply node-1"} {

@@ -8,10 +8,12 @@ import (
 	"testing"
 
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 )
 
 func keptDataCases() []testCase {
-	pauses := []lab.Capability{lab.CanPause, lab.CanFault}
+	pauses := []backend.Capability{backend.CanPause, backend.CanFault}
 	return []testCase{
 		{name: "kept/copy-has-the-memory", requiredCapabilities: pauses, body: testCopyHasTheMemory},
 		{name: "kept/close-saves-behind-faults", requiredCapabilities: pauses, body: testCloseSavesBehindFaults},
@@ -22,7 +24,7 @@ const endangeredKey = "order:1"
 
 // endangerKey returns a lab in which a key is only in the memory of two replicas. node-2 is paused, node-3 is cut off,
 // and both would copy their empty master if they could.
-func endangerKey(t *testing.T, b lab.Backend, dir string) *lab.Lab {
+func endangerKey(t *testing.T, b backend.Backend, dir string) *lab.Lab {
 	l := lab.Run(t, lab.OneToMany(2), b, lab.Dir(dir))
 	master := l.MustNode("node-1")
 	mustSet(t, master, endangeredKey, "tea")
@@ -44,12 +46,12 @@ func wantKeyInSnapshots(t *testing.T, dir string) {
 	}
 }
 
-func testCopyHasTheMemory(t *testing.T, b lab.Backend) {
+func testCopyHasTheMemory(t *testing.T, b backend.Backend) {
 	l, copied := endangerKey(t, b, t.TempDir()), t.TempDir()
-	l.MayBeEmpty(func() { must(t, l.Isolate("node-2", lab.SentinelLink)) }) // it has the ends of the copy's own cut
+	l.MayBeEmpty(func() { must(t, l.Isolate("node-2", view.SentinelLink)) }) // it has the ends of the copy's own cut
 	faults := l.Faults()
 	must(t, l.CopyData(withTimeout(t, waitTimeout), copied))
-	wantEqual(t, "the state of node-2", l.MustNode("node-2").State(), lab.StatePaused)
+	wantEqual(t, "the state of node-2", l.MustNode("node-2").State(), view.StatePaused)
 	if got := l.Faults(); !slices.Equal(got, faults) {
 		t.Errorf("faults = %v, want %v", got, faults)
 	}
@@ -58,7 +60,7 @@ func testCopyHasTheMemory(t *testing.T, b lab.Backend) {
 	wantKeyInSnapshots(t, copied)
 }
 
-func testCloseSavesBehindFaults(t *testing.T, b lab.Backend) {
+func testCloseSavesBehindFaults(t *testing.T, b backend.Backend) {
 	dir := t.TempDir()
 	must(t, endangerKey(t, b, dir).Close())
 	wantKeyInSnapshots(t, dir)

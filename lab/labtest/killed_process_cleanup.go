@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 var (
@@ -28,7 +29,7 @@ const victimScriptEnvVar = "REDISLAB_LABTEST_VICTIM"
 // Killed kills a test binary that has a lab, first while everything runs and then at random moments (see -kills). It expects that the
 // next lab to start removes everything that is left: folders and processes. The killed binary runs the calling test, which must do
 // nothing else.
-func Killed(t *testing.T, newBackend func(t testing.TB) lab.Backend) {
+func Killed(t *testing.T, newBackend func(t testing.TB) backend.Backend) {
 	if script := os.Getenv(victimScriptEnvVar); script != "" {
 		runVictim(t, newBackend(t), script)
 		return
@@ -62,7 +63,7 @@ func Killed(t *testing.T, newBackend func(t testing.TB) lab.Backend) {
 }
 
 // runVictim starts a lab with a child process that saves and a script that runs, if the backend has these, and waits to be killed.
-func runVictim(t *testing.T, b lab.Backend, script string) {
+func runVictim(t *testing.T, b backend.Backend, script string) {
 	slowly := lab.Set("rdb-key-save-delay", "10000000") // microseconds
 	topology := lab.Sentinel(1, 1, lab.Set("notification-script", script)).WithNode("node-1", slowly)
 	l, err := lab.Start(t.Context(), topology, b)

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 )
 
 func lifecycleCases() []testCase {
@@ -27,16 +29,16 @@ func lifecycleCases() []testCase {
 		{name: "life/stop-saves", body: testStopSaves},
 		{name: "life/restart-same-identity", body: testIdentityAfterRestart},
 		{name: "life/replica-catches-up", body: testReplicaCatchesUp},
-		{name: "life/ready-means-caught-up", requiredCapabilities: []lab.Capability{lab.CanDelay}, body: testReadyMeansCaughtUp},
+		{name: "life/ready-means-caught-up", requiredCapabilities: []backend.Capability{backend.CanDelay}, body: testReadyMeansCaughtUp},
 		{name: "life/shutdown-is-noticed", body: testShutdownNoticed},
 		{name: "life/dead-node-refuses", body: testDeadNodeRefuses},
 		{name: "life/kept-folder", body: testReusedDir},
 		{name: "life/reset", body: testReset},
-		{name: "pause/silent-then-goes-on", requiredCapabilities: []lab.Capability{lab.CanPause}, body: testPausedNodeIsSilent},
+		{name: "pause/silent-then-goes-on", requiredCapabilities: []backend.Capability{backend.CanPause}, body: testPausedNodeIsSilent},
 	}
 }
 
-func testStartedNodesAccept(t *testing.T, b lab.Backend) {
+func testStartedNodesAccept(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.Tree(2, 1), b)
 	if n := len(l.Nodes()); n != 5 {
 		t.Fatalf("%d nodes, want 5", n)
@@ -50,14 +52,14 @@ func testStartedNodesAccept(t *testing.T, b lab.Backend) {
 		if role != n.Spec().Role() || err != nil {
 			t.Errorf("%s is %q, %v; want %v, no error", n.ID(), role, err, n.Spec().Role())
 		}
-		if n.Host() != "127.0.0.1" || addrs[n.Addr()] || n.PID() <= 0 || n.State() != lab.StateUp {
+		if n.Host() != "127.0.0.1" || addrs[n.Addr()] || n.PID() <= 0 || n.State() != view.StateUp {
 			t.Errorf("%s: %s, process %d, %s; want a running node with its own port on 127.0.0.1", n.ID(), n.Addr(), n.PID(), n.State())
 		}
 		addrs[n.Addr()] = true
 	}
 }
 
-func testStartOnFixedPorts(t *testing.T, b lab.Backend) {
+func testStartOnFixedPorts(t *testing.T, b backend.Backend) {
 	base := freePortPair(t)
 	l := lab.Run(t, lab.OneToOne().WithPorts(base), b)
 	for i, n := range l.Nodes() {
@@ -67,7 +69,7 @@ func testStartOnFixedPorts(t *testing.T, b lab.Backend) {
 			t.Errorf("%s: CONFIG GET port: %v, %v; want %d", n.ID(), got, err, base+i)
 		}
 	}
-	again, err := lab.Start(withTimeout(t, waitTimeout), lab.Topology{Nodes: []lab.NodeSpec{{ID: "a", Port: base + 5}, {ID: "b", Port: base + 5}}}, nopCloseBackend{b})
+	again, err := lab.Start(withTimeout(t, waitTimeout), lab.Topology{Nodes: []backend.NodeSpec{{ID: "a", Port: base + 5}, {ID: "b", Port: base + 5}}}, nopCloseBackend{b})
 	if err == nil {
 		_ = again.Close()
 		t.Error("two nodes on one port: no error")
@@ -95,11 +97,11 @@ func freePortPair(t *testing.T) int {
 }
 
 // nopCloseBackend is a backend that stays open when a lab closes it, since another lab still needs it.
-type nopCloseBackend struct{ lab.Backend }
+type nopCloseBackend struct{ backend.Backend }
 
 func (nopCloseBackend) Close() error { return nil }
 
-func testNodesHaveOwnFiles(t *testing.T, b lab.Backend) {
+func testNodesHaveOwnFiles(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.OneToOne(), b)
 	for _, n := range l.Nodes() {
 		for name, want := range map[string]string{"dir": n.Dir(), "logfile": filepath.Base(n.LogFile())} {
@@ -117,7 +119,7 @@ func testNodesHaveOwnFiles(t *testing.T, b lab.Backend) {
 	}
 }
 
-func testStartWithBadDirective(t *testing.T, b lab.Backend) {
+func testStartWithBadDirective(t *testing.T, b backend.Backend) {
 	l, err := lab.Start(withTimeout(t, waitTimeout), lab.OneToOne().WithNode("node-2", lab.Set("no-such-word", "1")), b)
 	if err == nil {
 		_ = l.Close()
@@ -128,12 +130,12 @@ func testStartWithBadDirective(t *testing.T, b lab.Backend) {
 	}
 }
 
-func testStartWithBadTopology(t *testing.T, b lab.Backend) {
+func testStartWithBadTopology(t *testing.T, b backend.Backend) {
 	defer b.Close()
 	for _, topology := range []lab.Topology{
 		{},
-		{Nodes: []lab.NodeSpec{{ID: "a"}, {ID: "a"}}},
-		{Nodes: []lab.NodeSpec{{ID: "a", Follows: "b"}, {ID: "b", Follows: "a"}}},
+		{Nodes: []backend.NodeSpec{{ID: "a"}, {ID: "a"}}},
+		{Nodes: []backend.NodeSpec{{ID: "a", Follows: "b"}, {ID: "b", Follows: "a"}}},
 		lab.Single().WithNode("nobody", lab.Set("save", `""`)),
 	} {
 		if l, err := lab.Start(withTimeout(t, waitTimeout), topology, nopCloseBackend{b}); err == nil {
@@ -143,27 +145,27 @@ func testStartWithBadTopology(t *testing.T, b lab.Backend) {
 	}
 }
 
-func testAddNode(t *testing.T, b lab.Backend) {
+func testAddNode(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.OneToOne(), b)
-	n, err := l.AddNode(withTimeout(t, waitTimeout), lab.NodeSpec{ID: "late", Follows: "node-1"})
+	n, err := l.AddNode(withTimeout(t, waitTimeout), backend.NodeSpec{ID: "late", Follows: "node-1"})
 	must(t, err)
 	must(t, l.WaitReady(withTimeout(t, waitTimeout)))
 	mustSet(t, l.MustNode("node-1"), "k", "v")
 	await(t, "the new replica to have the key", func() (any, bool) { v := mustGet(t, n, "k"); return v, v == "v" })
-	_, err = l.AddNode(withTimeout(t, waitTimeout), lab.NodeSpec{ID: "late"})
+	_, err = l.AddNode(withTimeout(t, waitTimeout), backend.NodeSpec{ID: "late"})
 	wantError(t, err, "")
 	wantEqual(t, "nodes in the lab", len(l.Nodes()), 3)
 	wantEqual(t, "nodes in the topology", len(l.Topology().Nodes), 3)
 }
 
-func testKillLosesUnsaved(t *testing.T, b lab.Backend) {
+func testKillLosesUnsaved(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.Single(), b)
 	n := l.MustNode("node-1")
 	mustSet(t, n, "saved", "1")
 	must(t, n.Do(withTimeout(t, waitTimeout), "SAVE").Err())
 	mustSet(t, n, "unsaved", "1")
 	must(t, n.Kill())
-	wantEqual(t, "the state", n.State(), lab.StateKilled)
+	wantEqual(t, "the state", n.State(), view.StateKilled)
 	wantEqual(t, "the PID", n.PID(), 0)
 	wantError(t, n.Kill(), "")
 	must(t, n.Restart(withTimeout(t, waitTimeout)))
@@ -171,17 +173,17 @@ func testKillLosesUnsaved(t *testing.T, b lab.Backend) {
 	wantValue(t, n, "unsaved", "(redis: nil)")
 }
 
-func testStopSaves(t *testing.T, b lab.Backend) {
+func testStopSaves(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.Single().With(lab.Set("save", "3600 1")), b)
 	n := l.MustNode("node-1")
 	mustSet(t, n, "k", "v")
 	must(t, n.Stop(withTimeout(t, waitTimeout)))
-	wantEqual(t, "the state", n.State(), lab.StateStopped)
+	wantEqual(t, "the state", n.State(), view.StateStopped)
 	must(t, n.Restart(withTimeout(t, waitTimeout)))
 	wantValue(t, n, "k", "v")
 }
 
-func testIdentityAfterRestart(t *testing.T, b lab.Backend) {
+func testIdentityAfterRestart(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.Single(), b)
 	n := l.MustNode("node-1")
 	addr := n.Addr()
@@ -197,7 +199,7 @@ func testIdentityAfterRestart(t *testing.T, b lab.Backend) {
 	}
 }
 
-func testReplicaCatchesUp(t *testing.T, b lab.Backend) {
+func testReplicaCatchesUp(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.OneToMany(2), b)
 	m, r := l.MustNode("node-1"), l.MustNode("node-3")
 	must(t, r.Kill())
@@ -208,26 +210,26 @@ func testReplicaCatchesUp(t *testing.T, b lab.Backend) {
 }
 
 // testReadyMeansCaughtUp checks that what was written before WaitReady can be read after it, however slow the replication link is.
-func testReadyMeansCaughtUp(t *testing.T, b lab.Backend) {
+func testReadyMeansCaughtUp(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.Tree(1, 1), b)
-	must(t, l.Delay("node-1", "node-2", 300*time.Millisecond, lab.ReplicationLink))
+	must(t, l.Delay("node-1", "node-2", 300*time.Millisecond, view.ReplicationLink))
 	mustSet(t, l.MustNode("node-1"), "k", "v")
 	must(t, l.WaitReady(withTimeout(t, waitTimeout)))
 	for _, id := range []string{"node-2", "node-3"} {
 		wantValue(t, l.MustNode(id), "k", "v")
 	}
-	must(t, l.Cut("node-1", "node-2", lab.ReplicationLink))
+	must(t, l.Cut("node-1", "node-2", view.ReplicationLink))
 	mustSet(t, l.MustNode("node-1"), "k", "w")
 	wantError(t, l.WaitReady(withTimeout(t, time.Second)), "bytes behind node-1")
 }
 
-func testShutdownNoticed(t *testing.T, b lab.Backend) {
+func testShutdownNoticed(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.Single(), b)
 	n := l.MustNode("node-1")
 	events, cancel := l.Subscribe()
 	defer cancel()
 	_ = n.Do(withTimeout(t, waitTimeout), "SHUTDOWN", "NOSAVE").Err() // the connection ends
-	await(t, "the node's end", func() (any, bool) { return n.State(), n.State() == lab.StateStopped })
+	await(t, "the node's end", func() (any, bool) { return n.State(), n.State() == view.StateStopped })
 	ctx := withTimeout(t, waitTimeout)
 	for {
 		select {
@@ -242,7 +244,7 @@ func testShutdownNoticed(t *testing.T, b lab.Backend) {
 	}
 }
 
-func testDeadNodeRefuses(t *testing.T, b lab.Backend) {
+func testDeadNodeRefuses(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.Single(), b)
 	n := l.MustNode("node-1")
 	must(t, n.Kill())
@@ -253,7 +255,7 @@ func testDeadNodeRefuses(t *testing.T, b lab.Backend) {
 	}
 }
 
-func testReusedDir(t *testing.T, b lab.Backend) {
+func testReusedDir(t *testing.T, b backend.Backend) {
 	dir := t.TempDir()
 	l, err := lab.Start(withTimeout(t, waitTimeout), lab.Single(), nopCloseBackend{b}, lab.Dir(dir))
 	must(t, err)
@@ -268,23 +270,23 @@ func testReusedDir(t *testing.T, b lab.Backend) {
 	must(t, err)
 }
 
-func testPausedNodeIsSilent(t *testing.T, b lab.Backend) {
+func testPausedNodeIsSilent(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.OneToOne(), b)
 	n := l.MustNode("node-2")
 	must(t, n.Pause())
 	must(t, n.Pause()) // it is
-	wantEqual(t, "the state", n.State(), lab.StatePaused)
+	wantEqual(t, "the state", n.State(), view.StatePaused)
 	wantErrorKind(t, n.Do(withTimeout(t, waitTimeout/100), "PING").Err(), "timeout")
 	mustSet(t, l.MustNode("node-1"), "k", "v")
 	v := l.View(t.Context())
-	wantEqual(t, "the state in the view", v.Nodes[1].State, lab.StatePaused)
+	wantEqual(t, "the state in the view", v.Nodes[1].State, view.StatePaused)
 	must(t, n.Resume())
 	await(t, "the replica to go on", func() (any, bool) { v := mustGet(t, n, "k"); return v, v == "v" })
 	must(t, n.Pause())
 	must(t, n.Stop(withTimeout(t, waitTimeout))) // resumes it first
 }
 
-func testReset(t *testing.T, b lab.Backend) {
+func testReset(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.OneToOne().With(lab.Set("appendonly", "yes")), b)
 	ctx := withTimeout(t, waitTimeout)
 	master, replica := l.MustNode("node-1"), l.MustNode("node-2")

@@ -7,11 +7,12 @@ import (
 	"testing"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/message"
 )
 
 func messageCases() []testCase {
-	record, cluster := []lab.Capability{lab.CanRecord}, []lab.Capability{lab.CanRecord, lab.CanCluster}
+	record, cluster := []backend.Capability{backend.CanRecord}, []backend.Capability{backend.CanRecord, backend.CanCluster}
 	return []testCase{
 		{name: "messages/replication", requiredCapabilities: record, body: testReplicationMessages, isSlow: true},
 		{name: "messages/sentinel", requiredCapabilities: record, body: testSentinelMessages, isSlow: true},
@@ -52,7 +53,7 @@ func (h *heardText) await(t *testing.T, patterns ...string) {
 	})
 }
 
-func testReplicationMessages(t *testing.T, b lab.Backend) {
+func testReplicationMessages(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.OneToMany(1), b, lab.RecordMessages(), lab.WithPassword("sesame"))
 	heard, master, replica := hearAll(t, l), l.MustNode("node-1"), l.MustNode("node-2")
 	mustSet(t, master, "k", "\r\n*1\r\n$4\r\nPING\r\n")
@@ -74,7 +75,7 @@ func testReplicationMessages(t *testing.T, b lab.Backend) {
 	heard.await(t, `write: node-2 ← node-1  SET k later`)
 }
 
-func testSentinelMessages(t *testing.T, b lab.Backend) {
+func testSentinelMessages(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.Sentinel(3, 2, shortSentinelTimeouts()...), b, lab.RecordMessages())
 	heard, old := hearAll(t, l), l.MustNode("node-1")
 	must(t, old.Kill())
@@ -93,7 +94,7 @@ func testSentinelMessages(t *testing.T, b lab.Backend) {
 		`probe: sentinel-1 ← node-2  \+PONG`)
 }
 
-func testBusMessages(t *testing.T, b lab.Backend) {
+func testBusMessages(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.Cluster(3, 1, lab.Set("cluster-node-timeout", "2000")), b, lab.RecordMessages())
 	heard := hearAll(t, l)
 	must(t, l.MustNode("node-1").Do(t.Context(), "PUBLISH", "news", "hello").Err())

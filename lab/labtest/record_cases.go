@@ -5,10 +5,11 @@ import (
 	"testing"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 // testRecord checks that each link fault meets the links that exist, and no others.
-func testRecord(t *testing.T, b lab.Backend) {
+func testRecord(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.OneToMany(2), b)
 	shop, err := l.Dial(t.Context(), "client-shop", l.MustNode("node-3").Addr())
 	must(t, err)

@@ -6,10 +6,11 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 // testNodesComeAndGo checks that a backend starts further nodes, and starts a removed one again at a reset.
-func testNodesComeAndGo(t *testing.T, b lab.Backend) {
+func testNodesComeAndGo(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.OneToOne(), b)
 	ctx, addr := withTimeout(t, 2*time.Minute), l.MustNode("node-2").Addr()
 	do := func(lines string) {

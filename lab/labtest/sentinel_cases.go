@@ -7,10 +7,12 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 )
 
 func sentinelCases() []testCase {
-	faults := []lab.Capability{lab.CanFault}
+	faults := []backend.Capability{backend.CanFault}
 	return []testCase{
 		{name: "sentinel/failover-and-return", body: testFailoverAndRejoin, isSlow: true},
 		{name: "why-not", body: testWhyNoFailover, isSlow: true},
@@ -24,11 +26,11 @@ func sentinelCases() []testCase {
 
 // shortSentinelTimeouts returns settings with which sentinels decide after two seconds. With a limit as short as the period of PING, they might consider
 // a new master down before they have ever reached it, in Redis too.
-func shortSentinelTimeouts() []lab.Directive {
-	return []lab.Directive{{Name: "down-after-milliseconds", Value: "2000"}, {Name: "failover-timeout", Value: "10000"}}
+func shortSentinelTimeouts() []backend.Directive {
+	return []backend.Directive{{Name: "down-after-milliseconds", Value: "2000"}, {Name: "failover-timeout", Value: "10000"}}
 }
 
-func testFailoverAndRejoin(t *testing.T, b lab.Backend) {
+func testFailoverAndRejoin(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.Sentinel(3, 2, shortSentinelTimeouts()...), b)
 	ctx := withTimeout(t, time.Minute)
 	old := l.MustNode("node-1")
@@ -59,25 +61,25 @@ func testFailoverAndRejoin(t *testing.T, b lab.Backend) {
 // checkFailoverEvents checks that the events show the stages of the failover, in causal order.
 func checkFailoverEvents(t *testing.T, l *lab.Lab) {
 	t.Helper()
-	var got []lab.Failover
+	var got []view.Failover
 	await(t, "the events tell the failover", func() (any, bool) {
-		got = lab.Failovers(l.Events(), lab.MyMaster)
+		got = view.Failovers(l.Events(), lab.MyMaster)
 		if len(got) != 1 {
 			return got, false
 		}
-		_, back := got[0].First(lab.StageDemoted)
+		_, back := got[0].First(view.StageDemoted)
 		return got[0].Stages, got[0].Done && back
 	})
 	last := time.Duration(0)
-	for _, name := range []string{lab.StageFault, lab.StageSDown, lab.StageODown, lab.StageVote, lab.StageElected,
-		lab.StageSelected, lab.StagePromoted, lab.StageSwitch} {
+	for _, name := range []string{view.StageFault, view.StageSDown, view.StageODown, view.StageVote, view.StageElected,
+		view.StageSelected, view.StagePromoted, view.StageSwitch} {
 		s, ok := got[0].First(name)
 		if !ok || s.After < last-100*time.Millisecond { // processes' logs are read now and then
 			t.Errorf("stage %s: %+v, %v, after %v; want it after the previous stage", name, s, ok, last)
 		}
 		last = s.After
 	}
-	if d, ok := got[0].Between(lab.StageFault, lab.StageSDown); !ok || d < 900*time.Millisecond {
+	if d, ok := got[0].Between(view.StageFault, view.StageSDown); !ok || d < 900*time.Millisecond {
 		t.Errorf("s_down after %v, want at least 900ms", d)
 	}
 }
@@ -87,34 +89,34 @@ func checkFailoverEvents(t *testing.T, l *lab.Lab) {
 func awaitSentinelDecision(t *testing.T, l *lab.Lab, what string, ok func() (seen any, holds bool)) {
 	t.Helper()
 	awaitWithRenewedTimeout(t, what, func() bool {
-		return slices.ContainsFunc(l.View(t.Context()).Nodes, func(n lab.NodeView) bool { return n.Sentinel != nil && n.Sentinel.Tilt })
+		return slices.ContainsFunc(l.View(t.Context()).Nodes, func(n view.NodeView) bool { return n.Sentinel != nil && n.Sentinel.Tilt })
 	}, ok)
 }
 
-func testWhyNoFailover(t *testing.T, b lab.Backend) {
+func testWhyNoFailover(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.Sentinel(3, 1, shortSentinelTimeouts()...), b)
 	has := func(rule string) func() (any, bool) {
 		return func() (any, bool) {
 			why := l.WhyNoFailover(lab.MyMaster)
-			return why, slices.ContainsFunc(why["sentinel-1"], func(r lab.Reason) bool { return r.Rule == rule })
+			return why, slices.ContainsFunc(why["sentinel-1"], func(r view.Reason) bool { return r.Rule == rule })
 		}
 	}
-	awaitSentinelDecision(t, l, "the reason that nothing is down", has(lab.RuleNotDown))
+	awaitSentinelDecision(t, l, "the reason that nothing is down", has(view.RuleNotDown))
 	must(t, l.MustNode("sentinel-2").Kill())
 	must(t, l.MustNode("sentinel-3").Kill())
-	awaitSentinelDecision(t, l, "the reason that a majority is missing", has(lab.RuleNoMajority))
+	awaitSentinelDecision(t, l, "the reason that a majority is missing", has(view.RuleNoMajority))
 	must(t, l.MustNode("node-1").Kill())
-	awaitSentinelDecision(t, l, "the reason that nobody agrees", has(lab.RuleNotAgreed))
+	awaitSentinelDecision(t, l, "the reason that nobody agrees", has(view.RuleNotAgreed))
 	must(t, l.MustNode("node-2").Kill())
-	awaitSentinelDecision(t, l, "the reason that no replica is left", has(lab.RuleNoReplica))
+	awaitSentinelDecision(t, l, "the reason that no replica is left", has(view.RuleNoReplica))
 	wantEqual(t, "o_down with one of three sentinels", l.View(t.Context()).Nodes[2].Sentinel.Master(lab.MyMaster).ODown, false)
 }
 
 // testCutSentinelLinks cuts the links between the sentinels and the master. The master's replicas and clients still reach it.
-func testCutSentinelLinks(t *testing.T, b lab.Backend) {
+func testCutSentinelLinks(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.Sentinel(3, 1, shortSentinelTimeouts()...), b)
 	m := l.MustNode("node-1")
-	must(t, l.Isolate("node-1", lab.SentinelLink))
+	must(t, l.Isolate("node-1", view.SentinelLink))
 	now, err := l.WaitFailover(withTimeout(t, time.Minute), lab.MyMaster, m.Addr())
 	must(t, err)
 	wantEqual(t, "the new master", now.ID(), "node-2")
@@ -122,15 +124,15 @@ func testCutSentinelLinks(t *testing.T, b lab.Backend) {
 	must(t, l.Heal())
 	awaitSentinelDecision(t, l, "the old master follows the new one", func() (any, bool) {
 		role, err := m.Role(withTimeout(t, waitTimeout))
-		return err, role == lab.Replica
+		return err, role == view.Replica
 	})
 }
 
-func testTwoWatchedMasters(t *testing.T, b lab.Backend) {
-	topology := lab.Topology{Name: "two", Nodes: []lab.NodeSpec{
+func testTwoWatchedMasters(t *testing.T, b backend.Backend) {
+	topology := lab.Topology{Name: "two", Nodes: []backend.NodeSpec{
 		{ID: "a"}, {ID: "a-replica", Follows: "a"}, {ID: "b"}, {ID: "b-replica", Follows: "b"},
-	}}.WithSentinels(3, lab.Watch{Name: "a", Master: "a", Quorum: 2, Settings: shortSentinelTimeouts()},
-		lab.Watch{Name: "b", Master: "b", Quorum: 2, Settings: shortSentinelTimeouts()})
+	}}.WithSentinels(3, backend.Watch{Name: "a", Master: "a", Quorum: 2, Settings: shortSentinelTimeouts()},
+		backend.Watch{Name: "b", Master: "b", Quorum: 2, Settings: shortSentinelTimeouts()})
 	l := lab.Run(t, topology, b)
 	ctx := withTimeout(t, time.Minute)
 	must(t, l.MustNode("a").Kill())
@@ -142,7 +144,7 @@ func testTwoWatchedMasters(t *testing.T, b lab.Backend) {
 	wantEqual(t, "the address of b", addr, l.MustNode("b").Addr())
 }
 
-func testSentinelRestart(t *testing.T, b lab.Backend) {
+func testSentinelRestart(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.Sentinel(2, 1, shortSentinelTimeouts()...), b)
 	s := l.MustNode("sentinel-1")
 	id := func() string {
@@ -158,7 +160,7 @@ func testSentinelRestart(t *testing.T, b lab.Backend) {
 }
 
 // testSentinelStartMethods checks that both ways to start a sentinel work.
-func testSentinelStartMethods(t *testing.T, b lab.Backend) {
+func testSentinelStartMethods(t *testing.T, b backend.Backend) {
 	topology := lab.Sentinel(2, 0, shortSentinelTimeouts()...)
 	topology.Nodes[2].ByName = true
 	l := lab.Run(t, topology, b)
@@ -170,7 +172,7 @@ func testSentinelStartMethods(t *testing.T, b lab.Backend) {
 }
 
 // testWatchesForeignServer makes a sentinel watch a server that belongs to the test.
-func testWatchesForeignServer(t *testing.T, b lab.Backend) {
+func testWatchesForeignServer(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.Sentinel(1, 0, shortSentinelTimeouts()...), b)
 	ln, err := l.Listen("stranger")
 	must(t, err)

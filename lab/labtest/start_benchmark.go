@@ -6,11 +6,12 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 // BenchmarkStart measures how long the usual topologies take until a test can use them. It reports the median and the 95th percentile of
 // all starts; -benchtime 100x makes a hundred of them.
-func BenchmarkStart(b *testing.B, newBackend func() lab.Backend) {
+func BenchmarkStart(b *testing.B, newBackend func() backend.Backend) {
 	for _, t := range StartedTopologies() {
 		b.Run(t.Name, func(b *testing.B) {
 			var took []time.Duration

@@ -7,6 +7,8 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 )
 
 func tlsCases() []testCase {
@@ -19,15 +21,15 @@ func tlsCases() []testCase {
 }
 
 // startWithTLSAndPassword starts a topology with TLS and a password, and checks that clients need both.
-func startWithTLSAndPassword(t *testing.T, topology lab.Topology, b lab.Backend) *lab.Lab {
+func startWithTLSAndPassword(t *testing.T, topology lab.Topology, b backend.Backend) *lab.Lab {
 	t.Helper()
 	l := lab.Run(t, topology, b, lab.WithTLS(), lab.WithPassword("s3cret"))
 	n := l.MustNode("node-1")
-	mustSet(t, n, lab.KeyIn(0), "v")
+	mustSet(t, n, view.KeyIn(0), "v")
 	if !b.Capabilities().OwnPorts {
 		own := redis.NewClient(&redis.Options{Addr: n.Addr(), TLSConfig: l.TLSConfig(), MaxRetries: -1})
 		defer own.Close()
-		wantErrorKind(t, own.Get(t.Context(), lab.KeyIn(0)).Err(), "NOAUTH")
+		wantErrorKind(t, own.Get(t.Context(), view.KeyIn(0)).Err(), "NOAUTH")
 	}
 	c, err := b.Dial(withTimeout(t, waitTimeout), lab.ClientEnd, n.Addr())
 	must(t, err)
@@ -42,27 +44,27 @@ func startWithTLSAndPassword(t *testing.T, topology lab.Topology, b lab.Backend)
 	return l
 }
 
-func testTLSSingle(t *testing.T, b lab.Backend) {
+func testTLSSingle(t *testing.T, b backend.Backend) {
 	l := startWithTLSAndPassword(t, lab.Single().With(lab.Set("appendonly", "yes"), lab.Set("appendfsync", "always")), b)
 	n := l.MustNode("node-1")
 	must(t, n.Kill())
 	must(t, n.Restart(withTimeout(t, waitTimeout)))
-	wantValue(t, n, lab.KeyIn(0), "v")
+	wantValue(t, n, view.KeyIn(0), "v")
 }
 
-func testTLSReplicas(t *testing.T, b lab.Backend) {
+func testTLSReplicas(t *testing.T, b backend.Backend) {
 	l := startWithTLSAndPassword(t, lab.OneToMany(2), b)
 	must(t, l.MustNode("node-1").Do(withTimeout(t, waitTimeout), "FAILOVER").Err())
 	await(t, "a replica is the master", func() (any, bool) {
 		role, err := l.MustNode("node-1").Role(withTimeout(t, waitTimeout))
-		return err, role == lab.Replica
+		return err, role == view.Replica
 	})
 	must(t, l.WaitReady(withTimeout(t, waitTimeout)))
 	mustSet(t, l.Master(t), "k", "after")
 	wantValue(t, l.Master(t), "k", "after")
 }
 
-func testTLSSentinel(t *testing.T, b lab.Backend) {
+func testTLSSentinel(t *testing.T, b backend.Backend) {
 	l := startWithTLSAndPassword(t, lab.Sentinel(3, 2, shortSentinelTimeouts()...), b)
 	ctx, old := withTimeout(t, time.Minute), l.MustNode("node-1")
 	must(t, old.Kill())
@@ -74,9 +76,9 @@ func testTLSSentinel(t *testing.T, b lab.Backend) {
 	wantValue(t, old, "k", "after")
 }
 
-func testTLSCluster(t *testing.T, b lab.Backend) {
+func testTLSCluster(t *testing.T, b backend.Backend) {
 	l := startWithTLSAndPassword(t, shortTimeoutCluster(), b)
-	ctx, key := withTimeout(t, time.Minute), lab.KeyIn(0)
+	ctx, key := withTimeout(t, time.Minute), view.KeyIn(0)
 	c := l.ClusterClient()
 	must(t, c.Set(ctx, key, "v", 0).Err())
 	_, err := l.MoveSlots(ctx, lab.Move{From: "node-1", To: "node-2", Count: 10})

@@ -7,6 +7,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/internal/lists"
 	"redislab/lab/view"
 )
@@ -23,7 +24,7 @@ func openConsole(t *testing.T, n *lab.Node) func(lines ...string) {
 }
 
 // awaitRefusal waits until the first node refuses the lab in the given way; "" stands for an answer.
-func awaitRefusal(t *testing.T, l *lab.Lab, want view.Refusal) (n lab.NodeView) {
+func awaitRefusal(t *testing.T, l *lab.Lab, want view.Refusal) (n view.NodeView) {
 	t.Helper()
 	await(t, "the refusal "+string(want), func() (any, bool) {
 		n = l.View(t.Context()).Nodes[0]
@@ -32,7 +33,7 @@ func awaitRefusal(t *testing.T, l *lab.Lab, want view.Refusal) (n lab.NodeView) 
 	return n
 }
 
-func testViewFollowsLogins(t *testing.T, b lab.Backend) {
+func testViewFollowsLogins(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.Single(), b)
 	n := l.MustNode("node-1")
 	send := openConsole(t, n)
@@ -51,10 +52,10 @@ func testViewFollowsLogins(t *testing.T, b lab.Backend) {
 	send("ACL DELUSER admin", "ACL SETUSER default +@all", "CONFIG SET requirepass third", "CONFIG REWRITE")
 	must(t, n.Kill())
 	must(t, n.Restart(withTimeout(t, waitTimeout)))
-	wantEqual(t, "the role after a start from the rewritten file", awaitRefusal(t, l, "").Role, lab.Master)
+	wantEqual(t, "the role after a start from the rewritten file", awaitRefusal(t, l, "").Role, view.Master)
 }
 
-func testViewNamesRefusals(t *testing.T, b lab.Backend) {
+func testViewNamesRefusals(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.Single(), b)
 	send := openConsole(t, l.MustNode("node-1"))
 

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 	"redislab/node/event"
 	"redislab/node/version"
 )
@@ -24,12 +26,12 @@ func viewCases() []testCase {
 		{name: "role/master-of-the-moment", body: testCurrentMaster},
 		{name: "ready/names-what-is-missing", body: testReadyNamesWhatIsMissing},
 		{name: "events/in-order", body: testEventsInOrder},
-		{name: "events/of-nodes", requiredCapabilities: []lab.Capability{lab.CanEvents}, body: testNodeEvents},
+		{name: "events/of-nodes", requiredCapabilities: []backend.Capability{backend.CanEvents}, body: testNodeEvents},
 		{name: "events/agree-with-counters", body: testEventsAgreeWithCounters, isSlow: true},
 	}
 }
 
-func testViewShowsNodes(t *testing.T, b lab.Backend) {
+func testViewShowsNodes(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.OneToOne(), b)
 	m := l.MustNode("node-1")
 	for i := range 3 {
@@ -39,15 +41,15 @@ func testViewShowsNodes(t *testing.T, b lab.Backend) {
 	await(t, "a view of master and replica in step", func() (any, bool) {
 		v := l.View(t.Context())
 		a, r := v.Nodes[0], v.Nodes[1]
-		ok := a.Role == lab.Master && a.Replicas == 1 && a.Keys == 4 && a.Offset > 0 && len(a.RunID) == 40 && a.Lag == -1 &&
-			r.Role == lab.Replica && r.MasterID == "node-1" && r.MasterAddr == m.Addr() && r.LinkStatus == "up" && r.Lag == 0 &&
+		ok := a.Role == view.Master && a.Replicas == 1 && a.Keys == 4 && a.Offset > 0 && len(a.RunID) == 40 && a.Lag == -1 &&
+			r.Role == view.Replica && r.MasterID == "node-1" && r.MasterAddr == m.Addr() && r.LinkStatus == "up" && r.Lag == 0 &&
 			r.ReplID == a.ReplID && r.Keys == 4 && r.LastIOSeconds >= 0 && !r.Silent && r.Error == "" &&
 			len(v.Links) == 1 && v.Links[0].From == "node-2" && v.Links[0].To == "node-1" && v.Links[0].State == "up"
 		return v, ok
 	})
 }
 
-func testViewShowsDeadNodes(t *testing.T, b lab.Backend) {
+func testViewShowsDeadNodes(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.OneToMany(3), b)
 	must(t, l.MustNode("node-2").Kill())
 	must(t, l.MustNode("node-3").Stop(withTimeout(t, waitTimeout)))
@@ -59,8 +61,8 @@ func testViewShowsDeadNodes(t *testing.T, b lab.Backend) {
 	if took := time.Since(began); took > waitTimeout/2 {
 		t.Errorf("the view took %s, want at most %v", took, waitTimeout/2)
 	}
-	wantEqual(t, "the state of node-2", v.Nodes[1].State, lab.StateKilled)
-	wantEqual(t, "the state of node-3", v.Nodes[2].State, lab.StateStopped)
+	wantEqual(t, "the state of node-2", v.Nodes[1].State, view.StateKilled)
+	wantEqual(t, "the state of node-3", v.Nodes[2].State, view.StateStopped)
 	if len(v.Links) != 3 || v.Links[0].State != "down" {
 		t.Errorf("links: %+v; want len(Links) = 3, Links[0].State = %q", v.Links, "down")
 	}
@@ -71,7 +73,7 @@ func testViewShowsDeadNodes(t *testing.T, b lab.Backend) {
 
 // testViewAfterConnectionClosed checks that a closed connection does not make a node seem silent: sentinels close the connections of clients when they
 // change a node's role.
-func testViewAfterConnectionClosed(t *testing.T, b lab.Backend) {
+func testViewAfterConnectionClosed(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.Single(), b)
 	n := l.MustNode("node-1")
 	if closed, err := n.Do(t.Context(), "CLIENT", "KILL", "TYPE", "normal").Int(); closed == 0 || err != nil {
@@ -82,8 +84,8 @@ func testViewAfterConnectionClosed(t *testing.T, b lab.Backend) {
 	}
 }
 
-func testViewWithPassword(t *testing.T, b lab.Backend) {
-	words := []lab.Directive{{Name: "requirepass", Value: `"my secret"`}, {Name: "masterauth", Value: `"my secret"`}}
+func testViewWithPassword(t *testing.T, b backend.Backend) {
+	words := []backend.Directive{{Name: "requirepass", Value: `"my secret"`}, {Name: "masterauth", Value: `"my secret"`}}
 	l := lab.Run(t, lab.OneToOne().With(words...), b) // WaitReady looks, too
 	mustSet(t, l.MustNode("node-1"), "k", "v")
 	if v := l.View(t.Context()); v.Nodes[0].Error != "" || v.Nodes[0].RunID == "" {
@@ -91,7 +93,7 @@ func testViewWithPassword(t *testing.T, b lab.Backend) {
 	}
 }
 
-func testReadyNamesWhatIsMissing(t *testing.T, b lab.Backend) {
+func testReadyNamesWhatIsMissing(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.OneToMany(2), b)
 	for _, p := range l.Ready() {
 		if !p.OK || p.Detail != "" {
@@ -106,7 +108,7 @@ func testReadyNamesWhatIsMissing(t *testing.T, b lab.Backend) {
 	must(t, l.WaitReady(withTimeout(t, waitTimeout)))
 }
 
-func testEventsInOrder(t *testing.T, b lab.Backend) {
+func testEventsInOrder(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.Single(), b)
 	sub, cancel := l.Subscribe()
 	n := l.MustNode("node-1")
@@ -139,7 +141,7 @@ func testEventsInOrder(t *testing.T, b lab.Backend) {
 	}
 }
 
-func testNodeEvents(t *testing.T, b lab.Backend) {
+func testNodeEvents(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.OneToOne(), b)
 	at := map[string]int{}
 	await(t, "the master to tell that its replica is online", func() (any, bool) {
@@ -165,7 +167,7 @@ func testNodeEvents(t *testing.T, b lab.Backend) {
 }
 
 // testEventsAgreeWithCounters counts the events of two full syncs and two partial ones. Valkey uses two connections only on request.
-func testEventsAgreeWithCounters(t *testing.T, b lab.Backend) {
+func testEventsAgreeWithCounters(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.OneToMany(2), b)
 	master, replica := l.MustNode("node-1"), l.MustNode("node-3")
 	wantCounts := func(full, partial, gone int) {
@@ -201,8 +203,8 @@ func testEventsAgreeWithCounters(t *testing.T, b lab.Backend) {
 	wantCounts(3, 2, 3)
 }
 
-func testCurrentMaster(t *testing.T, b lab.Backend) {
-	l := lab.Run(t, lab.Topology{Name: "pair", Nodes: []lab.NodeSpec{{ID: "a"}, {ID: "b", Follows: "a"}}}, b)
+func testCurrentMaster(t *testing.T, b backend.Backend) {
+	l := lab.Run(t, lab.Topology{Name: "pair", Nodes: []backend.NodeSpec{{ID: "a"}, {ID: "b", Follows: "a"}}}, b)
 	first, second := l.MustNode("a"), l.MustNode("b")
 	wantEqual(t, "the first master", l.Master(t).ID(), first.ID())
 	wantNoMaster := func(want string) {

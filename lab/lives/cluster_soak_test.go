@@ -16,6 +16,7 @@ import (
 	"redislab/lab/clock"
 	"redislab/lab/inproc"
 	"redislab/lab/netfault"
+	"redislab/lab/view"
 	"redislab/node/version"
 )
 
@@ -132,7 +133,7 @@ func (c *clusterSoakRun) startSlotMove(ctx context.Context, n int, atomic bool) 
 	}
 	c.changeResult = make(chan error, 1)
 	go func() {
-		_, err := c.lab.MoveSlots(ctx, lab.Move{To: to.ID(), Slots: []lab.Slots{{First: slot, Last: slot}}, Batch: 1, Atomic: atomic})
+		_, err := c.lab.MoveSlots(ctx, lab.Move{To: to.ID(), Slots: []view.Slots{{First: slot, Last: slot}}, Batch: 1, Atomic: atomic})
 		c.changeResult <- err
 	}()
 	return nil
@@ -202,8 +203,8 @@ func (c *clusterSoakRun) startFailover(ctx context.Context, n int) error {
 	if err := c.waitReady(ctx); err != nil {
 		return err
 	}
-	key := lab.KeyIn(keySlots[n%len(keySlots)])
-	old, err := c.lab.FindOwner(ctx, lab.SlotOf(key))
+	key := view.KeyIn(keySlots[n%len(keySlots)])
+	old, err := c.lab.FindOwner(ctx, view.SlotOf(key))
 	if err != nil {
 		return err
 	}
@@ -284,7 +285,7 @@ func (c *clusterSoakRun) compareData(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if role != lab.Master {
+		if role != view.Master {
 			continue
 		}
 		mine, err := keyDigestsOf(ctx, n)

@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"strings"
 
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/version"
 )
 
@@ -170,7 +170,7 @@ func generateClusterScript(seed uint64, steps int) soakScript {
 		if len(s)%stepsBetweenPauses == 0 {
 			s = append(s, scriptStep{"!rest"})
 		}
-		w.keyPrefix = lab.KeyIn(keySlots[w.rand.IntN(len(keySlots))])
+		w.keyPrefix = view.KeyIn(keySlots[w.rand.IntN(len(keySlots))])
 		switch n := w.rand.IntN(100); {
 		case n < 4:
 			s = append(s, w.fillTemplate(w.randomLine(events)))

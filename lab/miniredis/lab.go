@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/clock"
 	"redislab/lab/netfault"
 	"redislab/lab/say"
@@ -46,7 +47,7 @@ func (m *Miniredis) Lab() *lab.Lab {
 
 // nodeConfig connects the node to the lab, as soon as there is one.
 func (m *Miniredis) nodeConfig() node.Config {
-	launched := func() *lab.LaunchSpec {
+	launched := func() *backend.LaunchSpec {
 		if b := m.backend.Load(); b != nil {
 			return b.spec.Load()
 		}
@@ -54,7 +55,7 @@ func (m *Miniredis) nodeConfig() node.Config {
 	}
 	return node.Config{
 		Trouble: func(client, command string, hasKey func(string) bool) node.Trouble {
-			var a lab.Answer
+			var a backend.Answer
 			if spec := launched(); spec != nil {
 				a = spec.Answer(client, command, hasKey)
 			}
@@ -76,7 +77,7 @@ type labBackend struct {
 	network   *netfault.Fabric
 	addr      string
 	lab       func() (*lab.Lab, error)
-	spec      atomic.Pointer[lab.LaunchSpec]
+	spec      atomic.Pointer[backend.LaunchSpec]
 	isClosing atomic.Bool // the server's Close is under way
 }
 
@@ -99,13 +100,13 @@ func (b *labBackend) closeLab() {
 	}
 }
 
-func (b *labBackend) Name() string            { return "miniredis" }
-func (b *labBackend) Faults() lab.FaultPlane  { return b.network }
-func (b *labBackend) Clock() lab.Clock        { return clock.Wall{} }
-func (b *labBackend) Advance(d time.Duration) { b.m.FastForward(d) }
+func (b *labBackend) Name() string               { return "miniredis" }
+func (b *labBackend) Faults() backend.FaultPlane { return b.network }
+func (b *labBackend) Clock() clock.Clock         { return clock.Wall{} }
+func (b *labBackend) Advance(d time.Duration)    { b.m.FastForward(d) }
 
-func (b *labBackend) Capabilities() lab.Capabilities {
-	return lab.Capabilities{Faults: true, OneWay: true, Delay: true, Pause: true, Events: true, Answers: true}
+func (b *labBackend) Capabilities() backend.Capabilities {
+	return backend.Capabilities{Faults: true, OneWay: true, Delay: true, Pause: true, Events: true, Answers: true}
 }
 
 // Close closes the server too.
@@ -116,11 +117,11 @@ func (b *labBackend) Close() error {
 	return nil
 }
 
-func (b *labBackend) Place(_ context.Context, s lab.NodeSpec) (lab.Place, error) {
+func (b *labBackend) Place(_ context.Context, s backend.NodeSpec) (backend.Place, error) {
 	if s.ID != nodeID {
-		return lab.Place{}, say.Errorf("a lab from miniredis has one node; for more, use inproc.Run: %w", "miniredis 的实验环境只有一个节点；需要更多节点请用 inproc.Run：%w", lab.ErrUnsupported)
+		return backend.Place{}, say.Errorf("a lab from miniredis has one node; for more, use inproc.Run: %w", "miniredis 的实验环境只有一个节点；需要更多节点请用 inproc.Run：%w", lab.ErrUnsupported)
 	}
-	return lab.Place{Addr: b.addr}, nil
+	return backend.Place{Addr: b.addr}, nil
 }
 
 // Dial gives the lab itself connections that need neither a password nor TLS, and that are not counted.
@@ -133,7 +134,7 @@ func (b *labBackend) Dial(ctx context.Context, from, addr string) (net.Conn, err
 	return b.network.Dial(ctx, from, addr)
 }
 
-func (b *labBackend) Launch(_ context.Context, spec lab.LaunchSpec) (lab.Instance, error) {
+func (b *labBackend) Launch(_ context.Context, spec backend.LaunchSpec) (backend.Instance, error) {
 	if b.m.Server().Closed() {
 		if err := b.m.Restart(); err != nil {
 			return nil, err

@@ -9,7 +9,9 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/proc"
+	"redislab/lab/view"
 	"redislab/node/recording"
 	"redislab/node/version"
 )
@@ -26,7 +28,7 @@ func TestAtomicMoveOnRealServers(t *testing.T) {
 			for i := range 100 {
 				l.MustNode("node-1").Client().Set(ctx, fmt.Sprint("{b}", i), i, 0) // slot 3300
 			}
-			slots := []lab.Slots{{First: 7, Last: 7}, {First: 3000, Last: 4000}}
+			slots := []view.Slots{{First: 7, Last: 7}, {First: 3000, Last: 4000}}
 			if v == version.Redis70 {
 				if err := l.Do(ctx, "reshard 1 node-1 node-2 atomic"); err == nil || !strings.Contains(err.Error(), "has no atomic slot migration") {
 					t.Errorf("error = %v, want a refusal", err)
@@ -52,11 +54,11 @@ func TestMovesKeepAllDatabasesOnRealValkey(t *testing.T) {
 	databases := lab.Set("cluster-databases", "16")
 	l, ctx := lab.Run(t, lab.Cluster(3, 1, databases), b), t.Context()
 	each := func(do func(c *redis.Client, key, value string)) {
-		owner := l.MasterOf(t, lab.KeyIn(0))
+		owner := l.MasterOf(t, view.KeyIn(0))
 		for _, db := range []int{0, 3, 15} {
 			c := owner.Client(func(o *redis.Options) { o.DB = db })
 			for i := range 25 {
-				do(c, fmt.Sprint(lab.KeyIn(0), i), fmt.Sprint(db, "/", i))
+				do(c, fmt.Sprint(view.KeyIn(0), i), fmt.Sprint(db, "/", i))
 			}
 		}
 	}
@@ -82,7 +84,7 @@ func TestMovesKeepAllDatabasesOnRealValkey(t *testing.T) {
 		}
 		check(lines)
 	}
-	if _, err := l.AddNode(ctx, lab.NodeSpec{ID: "node-7", Cluster: true, Directives: []lab.Directive{databases}}); err != nil {
+	if _, err := l.AddNode(ctx, backend.NodeSpec{ID: "node-7", Cluster: true, Directives: []backend.Directive{databases}}); err != nil {
 		t.Fatal(err)
 	}
 	if err := cmp.Or(l.WaitReady(ctx), l.Do(ctx, "reshard 1 node-1 node-7"), l.RemoveNode(ctx, "node-7"), l.WaitReady(ctx)); err != nil {

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/clock"
 	"redislab/lab/netfault"
 	"redislab/lab/netfault/rule"
@@ -110,12 +111,12 @@ func loopbackHost(n int) string { return fmt.Sprintf("127.0.%d.%d", 1+n/250, 1+n
 func (b *Backend) Name() string { return b.name }
 
 // Capabilities implements lab.Backend.
-func (b *Backend) Capabilities() lab.Capabilities {
+func (b *Backend) Capabilities() backend.Capabilities {
 	speaks := b.server.Version
 	if !b.isRealRedis {
 		speaks, _ = version.FromEnvironment(os.Getenv) // the start of a node reports a bad name
 	}
-	return lab.Capabilities{
+	return backend.Capabilities{
 		Faults: b.canFault, LosesReplies: b.canFault, OneWay: b.canFault, Delay: b.canFault, Pause: true, RealRedis: b.isRealRedis,
 		Cluster: true, Record: b.canFault, Hosts: b.canFault, Events: !b.isRealRedis, Shell: lab.HasShell(), Version: speaks, Server: b.server.Name,
 		ChangesIPs: b.canFault && b.programPath != "", Resolves: b.resolves,
@@ -123,7 +124,7 @@ func (b *Backend) Capabilities() lab.Capabilities {
 }
 
 // Faults implements lab.Backend.
-func (b *Backend) Faults() lab.FaultPlane {
+func (b *Backend) Faults() backend.FaultPlane {
 	if !b.canFault {
 		return nil
 	}
@@ -137,11 +138,11 @@ func (b *Backend) SilencesMachines() bool { return b.canFault && b.programPath !
 func (b *Backend) UnusedAddr(name string) (string, error) { return b.fabric.UnusedAddr(name) }
 
 // Clock implements lab.Backend. Processes use wall time.
-func (b *Backend) Clock() lab.Clock { return clock.Wall{} }
+func (b *Backend) Clock() clock.Clock { return clock.Wall{} }
 
 // Place implements lab.Backend.
-func (b *Backend) Place(_ context.Context, s lab.NodeSpec) (lab.Place, error) {
-	var p lab.Place
+func (b *Backend) Place(_ context.Context, s backend.NodeSpec) (backend.Place, error) {
+	var p backend.Place
 	var err error
 	if s.Cluster {
 		p.Addr, p.Bus, err = b.fabric.ReserveWithBus(s.ID, s.Port)
@@ -149,17 +150,17 @@ func (b *Backend) Place(_ context.Context, s lab.NodeSpec) (lab.Place, error) {
 		p.Addr, err = b.fabric.Reserve(s.ID, s.Port)
 	}
 	if err != nil {
-		return lab.Place{}, err
+		return backend.Place{}, err
 	}
 	if !b.canFault {
-		p.Directives = []lab.Directive{{Name: "bind", Value: "127.0.0.1"}}
+		p.Directives = []backend.Directive{{Name: "bind", Value: "127.0.0.1"}}
 		return p, nil
 	}
 	return b.behindProxy(s, p, "127.0.0.1")
 }
 
 // behindProxy completes the place of a process that listens on a loopback address that nobody else uses, and announces publicIP.
-func (b *Backend) behindProxy(s lab.NodeSpec, p lab.Place, publicIP string) (lab.Place, error) {
+func (b *Backend) behindProxy(s backend.NodeSpec, p backend.Place, publicIP string) (backend.Place, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	own := loopbackHost(b.placedCount)
@@ -167,7 +168,7 @@ func (b *Backend) behindProxy(s lab.NodeSpec, p lab.Place, publicIP string) (lab
 	for _, public := range clientAndBusAddrs(p.Addr, p.Bus) {
 		_, port, err := net.SplitHostPort(public)
 		if err != nil {
-			return lab.Place{}, err
+			return backend.Place{}, err
 		}
 		b.innerAddrByPublic[public] = net.JoinHostPort(own, port)
 	}
@@ -177,11 +178,11 @@ func (b *Backend) behindProxy(s lab.NodeSpec, p lab.Place, publicIP string) (lab
 }
 
 // bindDirectives returns the directives that make a process listen on ip and dial from it.
-func (b *Backend) bindDirectives(ip string) []lab.Directive {
+func (b *Backend) bindDirectives(ip string) []backend.Directive {
 	if !b.server.Version.Offers(version.Redis70) { // older servers dial from the address of bind
-		return []lab.Directive{lab.Set("bind", ip)}
+		return []backend.Directive{lab.Set("bind", ip)}
 	}
-	return []lab.Directive{lab.Set("bind", ip), lab.Set("bind-source-addr", ip)}
+	return []backend.Directive{lab.Set("bind", ip), lab.Set("bind-source-addr", ip)}
 }
 
 // clientAndBusAddrs returns a node's address and, if it has one, the address of its bus.
@@ -200,7 +201,7 @@ func (b *Backend) Dial(ctx context.Context, from, addr string) (net.Conn, error)
 	return b.fabric.Dial(ctx, from, addr)
 }
 
-// Listen implements lab.Listener.
+// Listen implements backend.Listener.
 func (b *Backend) Listen(id string) (net.Listener, error) { return b.fabric.Serve(id) }
 
 // innerAddr returns the address on which the process behind a public address listens.
@@ -211,7 +212,7 @@ func (b *Backend) innerAddr(public string) string {
 }
 
 // Launch implements lab.Backend.
-func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance, error) {
+func (b *Backend) Launch(ctx context.Context, spec backend.LaunchSpec) (backend.Instance, error) {
 	b.mu.Lock()
 	closed := b.closed
 	b.mu.Unlock()
@@ -228,13 +229,13 @@ func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance
 			b.fabric.Release(public) // the process listens there itself
 		}
 	}
-	if spec.Role == lab.SentinelRole {
+	if spec.Role == view.SentinelRole {
 		b.fabric.RegisterDialer(spec.ID, rule.Sentinel)
 	}
 	file, parse := eventsFile(spec), parseNodeEvent
 	if b.isRealRedis {
 		var log view.LogReader
-		file, parse = spec.LogFile, func(line string) (lab.Observation, bool) { return log.Parse(line, time.Now()) }
+		file, parse = spec.LogFile, func(line string) (view.Observation, bool) { return log.Parse(line, time.Now()) }
 	}
 	from := fileSize(file)
 	if spec.Adopts { // the program has already begun to write
@@ -268,7 +269,7 @@ func (b *Backend) Launch(ctx context.Context, spec lab.LaunchSpec) (lab.Instance
 
 // openProxies makes the node's public addresses lead to the process as soon as that answers, so that clients see it
 // load its data. It returns when the data is loaded.
-func (b *Backend) openProxies(ctx context.Context, p *process, spec lab.LaunchSpec) ([]*netfault.Proxy, error) {
+func (b *Backend) openProxies(ctx context.Context, p *process, spec backend.LaunchSpec) ([]*netfault.Proxy, error) {
 	var proxies []*netfault.Proxy
 	reached, err := b.awaitPhase(ctx, p, spec, loading)
 	if err == nil && b.canFault {
@@ -287,7 +288,7 @@ func (b *Backend) openProxies(ctx context.Context, p *process, spec lab.LaunchSp
 }
 
 // forward returns the proxies that it has opened, also after an error.
-func (b *Backend) forward(spec lab.LaunchSpec) (proxies []*netfault.Proxy, err error) {
+func (b *Backend) forward(spec backend.LaunchSpec) (proxies []*netfault.Proxy, err error) {
 	for _, public := range clientAndBusAddrs(spec.Addr, spec.Bus) {
 		var loses func(command string) bool
 		if public == spec.Addr && spec.TLS == nil && spec.Answer != nil {
@@ -315,7 +316,7 @@ const acceptPollInterval = 3 * time.Millisecond
 
 // awaitPhase waits until the node has reached at least a phase, and returns the one it has. A frozen node counts as
 // serving.
-func (b *Backend) awaitPhase(ctx context.Context, p *process, s lab.LaunchSpec, want startPhase) (startPhase, error) {
+func (b *Backend) awaitPhase(ctx context.Context, p *process, s backend.LaunchSpec, want startPhase) (startPhase, error) {
 	addr := b.innerAddr(s.Addr)
 	t := time.NewTimer(0)
 	defer t.Stop()

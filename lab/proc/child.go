@@ -10,13 +10,13 @@ import (
 	"syscall"
 	"time"
 
-	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/say"
 )
 
 // Start implements Machine. The log file gets the program's own log, and also what the program prints before it has read its
 // configuration.
-func (m localMachine) Start(_ context.Context, spec lab.LaunchSpec) (Program, error) {
+func (m localMachine) Start(_ context.Context, spec backend.LaunchSpec) (Program, error) {
 	log, err := os.OpenFile(spec.LogFile, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	if err != nil {
 		return nil, say.Errorf("opening its log: %w", "打开日志：%w", err)

@@ -11,6 +11,7 @@ import (
 	"go.uber.org/goleak"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/labtest"
 	"redislab/lab/proc"
 	"redislab/node/testset"
@@ -24,7 +25,7 @@ func TestMain(m *testing.M) {
 }
 
 // realBackend returns a backend of real redis-server processes. It skips the test as testset.Peer does.
-func realBackend(t testing.TB) lab.Backend {
+func realBackend(t testing.TB) backend.Backend {
 	t.Helper()
 	testset.NeedPeers(t)
 	b, err := proc.Redis()
@@ -59,7 +60,7 @@ func TestConformanceOfOurNode(t *testing.T) {
 		testset.Release.Only(t)
 	}
 	program := buildNode(t)
-	labtest.Run(t, labtest.Subject{Sample: true, New: func(t testing.TB) lab.Backend {
+	labtest.Run(t, labtest.Subject{Sample: true, New: func(t testing.TB) backend.Backend {
 		b, err := proc.NodeAt(program)
 		if err != nil {
 			t.Fatal(err)
@@ -76,7 +77,7 @@ func TestKilledWithRealRedis(t *testing.T) {
 func TestKilledWithOurNode(t *testing.T) {
 	program := buildNode(t)
 	t.Setenv(nodeProgramEnvVar, program)
-	labtest.Killed(t, func(t testing.TB) lab.Backend {
+	labtest.Killed(t, func(t testing.TB) backend.Backend {
 		b, err := proc.NodeAt(program)
 		if err != nil {
 			t.Fatal(err)
@@ -123,7 +124,7 @@ func TestBusyPort(t *testing.T) {
 
 // TestKillEndsTheSavingChild checks that Kill also ends a child that saves, which would go on writing into the folder.
 func TestKillEndsTheSavingChild(t *testing.T) {
-	l := lab.Run(t, lab.Single().WithNode("node-1", lab.Directive{Name: "rdb-key-save-delay", Value: "1000000"}), realBackend(t))
+	l := lab.Run(t, lab.Single().WithNode("node-1", backend.Directive{Name: "rdb-key-save-delay", Value: "1000000"}), realBackend(t))
 	n := l.MustNode("node-1")
 	for _, line := range [][]any{{"MSET", "a", "1", "b", "1", "c", "1"}, {"BGSAVE"}} {
 		if err := n.Do(t.Context(), line...).Err(); err != nil {
@@ -166,5 +167,5 @@ func isProcessRunning(pid string) bool {
 }
 
 func BenchmarkStart(b *testing.B) {
-	labtest.BenchmarkStart(b, func() lab.Backend { return realBackend(b) })
+	labtest.BenchmarkStart(b, func() backend.Backend { return realBackend(b) })
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/proc"
 	"redislab/node/product"
 	"redislab/node/version"
@@ -134,7 +135,7 @@ func TestSpeaksOnARealServer(t *testing.T) {
 			t.Errorf("%s says %s, the lab %s; want the same", n.ID(), says, n.Version())
 		}
 	}
-	if _, err := l.AddNode(t.Context(), lab.NodeSpec{ID: "added", Directives: []lab.Directive{lab.Speaks(other)}}); !errors.Is(err, lab.ErrUnsupported) {
+	if _, err := l.AddNode(t.Context(), backend.NodeSpec{ID: "added", Directives: []backend.Directive{lab.Speaks(other)}}); !errors.Is(err, lab.ErrUnsupported) {
 		t.Errorf("adding a node: %v, want %v", err, lab.ErrUnsupported)
 	}
 }

@@ -7,14 +7,16 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/labtest"
 	"redislab/lab/proc"
+	"redislab/lab/view"
 	"redislab/node/recording"
 	"redislab/node/version"
 )
 
 // backendOf returns a backend of the real server of a version, and skips the test if there is none.
-func backendOf(t testing.TB, v version.Version) lab.Backend {
+func backendOf(t testing.TB, v version.Version) backend.Backend {
 	t.Helper()
 	b, err := proc.RedisAt(recording.RequireServerOf(t, v))
 	if err != nil {
@@ -27,7 +29,7 @@ func TestConformanceOfLaterServers(t *testing.T) {
 	for _, v := range []version.Version{version.Redis74, version.Redis88, version.Valkey80, version.Valkey91} {
 		t.Run(v.String(), func(t *testing.T) {
 			recording.RequireServerOf(t, v)
-			labtest.Run(t, labtest.Subject{New: func(t testing.TB) lab.Backend { return backendOf(t, v) }})
+			labtest.Run(t, labtest.Subject{New: func(t testing.TB) backend.Backend { return backendOf(t, v) }})
 		})
 	}
 }
@@ -36,14 +38,14 @@ func TestConformanceOfLaterServers(t *testing.T) {
 func TestBothConnectionsOfASyncAreReplicationLinks(t *testing.T) {
 	for v, directive := range map[version.Version]string{version.Redis88: "repl-rdb-channel", version.Valkey91: "dual-channel-replication-enabled"} {
 		t.Run(v.String(), func(t *testing.T) {
-			pair := lab.Topology{Name: "pair", Nodes: []lab.NodeSpec{{ID: "a"}, {ID: "b"}}}
+			pair := lab.Topology{Name: "pair", Nodes: []backend.NodeSpec{{ID: "a"}, {ID: "b"}}}
 			l := lab.Run(t, pair.With(lab.Set(directive, "yes")), backendOf(t, v))
 			const delay = 100 * time.Millisecond
 			a, b := l.MustNode("a"), l.MustNode("b")
-			if err := l.Cut("a", "b", lab.ClientLink); err != nil {
+			if err := l.Cut("a", "b", view.ClientLink); err != nil {
 				t.Fatal(err)
 			}
-			if err := l.Delay("a", "b", delay, lab.ReplicationLink); err != nil {
+			if err := l.Delay("a", "b", delay, view.ReplicationLink); err != nil {
 				t.Fatal(err)
 			}
 			if err := b.Do(t.Context(), "REPLICAOF", a.Host(), a.Port()).Err(); err != nil {

@@ -4,14 +4,15 @@ import (
 	"context"
 	"path/filepath"
 
-	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/netfault"
+	"redislab/lab/view"
 )
 
 // Machine is where the programs of a backend run: this computer, or containers on it.
 type Machine interface {
 	// Start runs a node's program with the node's configuration file. What the program prints goes to the log file.
-	Start(ctx context.Context, spec lab.LaunchSpec) (Program, error)
+	Start(ctx context.Context, spec backend.LaunchSpec) (Program, error)
 	// Way returns the way to the addresses on which the programs listen; nil when this process can dial them itself.
 	Way() netfault.Way
 	Close() error
@@ -43,12 +44,12 @@ func sentinelProgramName(program string) string {
 }
 
 // CommandLine returns the name under which a node's program is started, followed by its arguments.
-func CommandLine(program string, spec lab.LaunchSpec) []string {
+func CommandLine(program string, spec backend.LaunchSpec) []string {
 	args := append([]string{program, spec.ConfigFile}, spec.Options...)
 	switch {
-	case spec.Role == lab.SentinelRole && spec.ByName:
+	case spec.Role == view.SentinelRole && spec.ByName:
 		args[0] = sentinelProgramName(program)
-	case spec.Role == lab.SentinelRole:
+	case spec.Role == view.SentinelRole:
 		args = append(args, "--sentinel")
 	}
 	return args

@@ -4,23 +4,22 @@ import (
 	"net"
 	"strconv"
 
-	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/netfault"
 )
 
 // PlaceAt implements backend.IPChanger. A process with an IP of its own listens and dials there, so that it and its peers find out its
 // address as in any network. The proxy has the public port on the same IP, and the process has another one.
-func (b *Backend) PlaceAt(s lab.NodeSpec, ip string, port int) (lab.Place, error) {
+func (b *Backend) PlaceAt(s backend.NodeSpec, ip string, port int) (backend.Place, error) {
 	p, err := backend.PlaceOn(b.fabric, s, ip, port)
 	if err != nil {
-		return lab.Place{}, err
+		return backend.Place{}, err
 	}
 	if !s.HasOwnIP() {
 		return b.behindProxy(s, p, ip)
 	}
 	if p.ListenPort, err = b.fabric.CommonPort("behind the proxy: "+s.PortGroup(), 0, s.Cluster); err != nil {
-		return lab.Place{}, err
+		return backend.Place{}, err
 	}
 	p.Directives = b.bindDirectives(ip)
 	b.mu.Lock()
@@ -32,7 +31,7 @@ func (b *Backend) PlaceAt(s lab.NodeSpec, ip string, port int) (lab.Place, error
 }
 
 // Vacate implements backend.IPChanger.
-func (b *Backend) Vacate(p lab.Place) {
+func (b *Backend) Vacate(p backend.Place) {
 	b.fabric.Vacate(p.Addr)
 	b.fabric.Vacate(p.Bus)
 }

@@ -10,7 +10,8 @@ import (
 	"sync"
 	"time"
 
-	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 	"redislab/node/version"
 )
 
@@ -32,16 +33,16 @@ type fileTailer struct {
 	file         *os.File
 	partialLine  []byte // the beginning of a line that is not complete yet
 	programEnded <-chan struct{}
-	parse        func(line string) (lab.Observation, bool)
-	onEvent      func(lab.Observation)
+	parse        func(line string) (view.Observation, bool)
+	onEvent      func(view.Observation)
 	offset       int64         // of the next read
 	finished     chan struct{} // closed after the last read
 }
 
 // pendingEvent is an event that has been read but not passed on yet.
 type pendingEvent struct {
-	lab.Observation
-	deliver func(lab.Observation)
+	view.Observation
+	deliver func(view.Observation)
 }
 
 // add follows a file from an offset on. It ignores a file that cannot be read.
@@ -148,10 +149,10 @@ func (one *fileTailer) readNewEvents() (news []pendingEvent) {
 }
 
 // eventsFile returns the file to which our own program writes a node's events.
-func eventsFile(spec lab.LaunchSpec) string { return filepath.Join(spec.Dir, ".events") }
+func eventsFile(spec backend.LaunchSpec) string { return filepath.Join(spec.Dir, ".events") }
 
 // Environment returns the variables that a node's program needs in its environment, besides the usual ones.
-func Environment(spec lab.LaunchSpec) map[string]string {
+func Environment(spec backend.LaunchSpec) map[string]string {
 	variables := map[string]string{"REDISLAB_EVENTS": eventsFile(spec)}
 	if speaks := os.Getenv(version.Variable); speaks != "" { // a container doesn't inherit it
 		variables[version.Variable] = speaks
@@ -160,7 +161,7 @@ func Environment(spec lab.LaunchSpec) map[string]string {
 }
 
 // parseNodeEvent parses an event that our own program has written.
-func parseNodeEvent(line string) (o lab.Observation, ok bool) {
+func parseNodeEvent(line string) (o view.Observation, ok bool) {
 	err := json.Unmarshal([]byte(line), &o)
 	return o, err == nil
 }
@@ -173,4 +174,4 @@ func fileSize(path string) int64 {
 }
 
 // Followed returns the files that the backend opens as soon as a node answers, to read its events.
-func Followed(spec lab.LaunchSpec) []string { return []string{spec.LogFile, eventsFile(spec)} }
+func Followed(spec backend.LaunchSpec) []string { return []string{spec.LogFile, eventsFile(spec)} }

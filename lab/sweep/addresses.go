@@ -16,6 +16,7 @@ import (
 	"redislab/lab/internal/lists"
 	"redislab/lab/internal/simtime"
 	"redislab/lab/netfault"
+	"redislab/lab/view"
 )
 
 // Addresses lead a client without a dialer to a case's nodes. Redirects and the replies of sentinels name them too.
@@ -105,7 +106,7 @@ func (c *Case) gatewayConfig(dial dialFunc) gateway.Config {
 	for _, n := range c.lab.Nodes() {
 		cfg.Nodes = append(cfg.Nodes, gateway.Node{
 			ID: n.ID(), Addr: n.Addr, IsSentinel: n.Spec().Sentinel,
-			IsRunning: func() bool { return isOpen() && (n.State() == lab.StateUp || n.State() == lab.StatePaused) },
+			IsRunning: func() bool { return isOpen() && (n.State() == view.StateUp || n.State() == view.StatePaused) },
 		})
 	}
 	if c.lab.EndpointAddr() != "" {

@@ -4,8 +4,8 @@ import (
 	"maps"
 	"slices"
 
-	"redislab/lab"
 	"redislab/lab/internal/traffic"
+	"redislab/lab/view"
 )
 
 // trait is a way to recognize a command in another run, where concurrent commands come in another order. Besides the
@@ -61,7 +61,7 @@ func changesSlots(command string, commands, again []point) bool {
 		slots := map[int]bool{}
 		for _, p := range run {
 			if p.inCluster && p.command == command {
-				slots[lab.SlotOf(p.key)] = true
+				slots[view.SlotOf(p.key)] = true
 			}
 		}
 		return slots

@@ -23,7 +23,7 @@ const minVotingMasters = 3
 
 func (h hit) masters() (nodes []*lab.Node) {
 	for _, n := range h.lab.View(h.aborted).Nodes {
-		if n.Role == lab.Master && n.State == lab.StateUp {
+		if n.Role == view.Master && n.State == view.StateUp {
 			nodes = append(nodes, h.lab.Node(n.ID))
 		}
 	}
@@ -37,10 +37,10 @@ func (h hit) findMaster() (master, error) {
 	}
 	id = masterOf(v, id)
 	n := h.lab.Node(id)
-	if n == nil || n.State() != lab.StateUp {
+	if n == nil || n.State() != view.StateUp {
 		return master{}, noMaster
 	}
-	isItsReplica := func(r lab.NodeView) bool { return r.MasterID == id && r.State == lab.StateUp }
+	isItsReplica := func(r view.NodeView) bool { return r.MasterID == id && r.State == view.StateUp }
 	hasReplica := slices.ContainsFunc(v.Nodes, isItsReplica)
 	hasSentinels := slices.ContainsFunc(h.lab.Topology().Groups(), func(g view.Group) bool {
 		return len(g.Sentinels) > 0 && slices.Contains(g.Nodes, id)
@@ -50,9 +50,9 @@ func (h hit) findMaster() (master, error) {
 }
 
 // masterOf returns the master from which a node has its data, or the node itself if it is not a replica.
-func masterOf(v lab.View, id string) string {
+func masterOf(v view.View, id string) string {
 	for range v.Nodes { // a replica may follow another replica
-		if v.Node(id).Role == lab.Replica {
+		if v.Node(id).Role == view.Replica {
 			id = v.Node(id).MasterID
 		}
 	}
@@ -70,7 +70,7 @@ func (h hit) secureMaster() (master, error) {
 		err = h.awaitReplicas()
 	} else {
 		// The odd nanosecond keeps clients from writing between the last look and the fault.
-		err = h.waitUntil(time.Millisecond+time.Nanosecond, maxSyncTime, func(v lab.View) []say.Text {
+		err = h.waitUntil(time.Millisecond+time.Nanosecond, maxSyncTime, func(v view.View) []say.Text {
 			return view.Lagging(v, v)
 		})
 	}
@@ -101,7 +101,7 @@ func (h hit) awaitSuccessor() error {
 	return h.waitUntil(h.lookInterval(), h.maxRecoveryTime(), h.whyNotServing)
 }
 
-func (h hit) whyNotServing(v lab.View) []say.Text {
+func (h hit) whyNotServing(v view.View) []say.Text {
 	_, missing := v.Serving(h.lab.Topology().Groups())
 	return missing
 }
@@ -109,9 +109,9 @@ func (h hit) whyNotServing(v lab.View) []say.Text {
 // awaitRecovery waits until the checks can use every node.
 func (h hit) awaitRecovery() error {
 	h.letOthersRun()
-	return h.waitUntil(h.lookInterval(), h.maxRecoveryTime(), func(v lab.View) []say.Text {
-		isDown := func(n lab.NodeView) bool { return n.State != lab.StateUp }
-		isCut := func(f lab.Fault) bool { return f.Kind == rule.Cut }
+	return h.waitUntil(h.lookInterval(), h.maxRecoveryTime(), func(v view.View) []say.Text {
+		isDown := func(n view.NodeView) bool { return n.State != view.StateUp }
+		isCut := func(f view.Fault) bool { return f.Kind == rule.Cut }
 		if slices.ContainsFunc(v.Nodes, isDown) || slices.ContainsFunc(v.Faults, isCut) {
 			return h.whyNotServing(v) // the test's own faults stay, so the lab may never be ready
 		}
@@ -120,7 +120,7 @@ func (h hit) awaitRecovery() error {
 }
 
 // waitUntil looks at the lab until nothing is missing. Looks cost more than simulated time, so they get rarer.
-func (h hit) waitUntil(pause, limit time.Duration, missing func(lab.View) []say.Text) error {
+func (h hit) waitUntil(pause, limit time.Duration, missing func(view.View) []say.Text) error {
 	began := time.Now()
 	for {
 		reasons := missing(h.lab.View(h.aborted))

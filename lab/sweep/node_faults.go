@@ -10,6 +10,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/internal/lists"
 	"redislab/lab/say"
+	"redislab/lab/view"
 	"redislab/node/clusteradmin"
 )
 
@@ -101,7 +102,7 @@ func (h hit) takeMasterDown(fault func(*lab.Node) error) error {
 	if err := fault(m.Node); err != nil {
 		return err
 	}
-	if m.State() == lab.StatePaused && m.isReplaceable {
+	if m.State() == view.StatePaused && m.isReplaceable {
 		h.limitSilence(m.Kill)
 	}
 	h.reviveLater(m)
@@ -119,7 +120,7 @@ func (h hit) reviveLater(m master) {
 		if err := h.awaitSuccessor(); err != nil {
 			return err
 		}
-		if m.State() == lab.StatePaused { // it would acknowledge the commands that wait for it, and then lose them
+		if m.State() == view.StatePaused { // it would acknowledge the commands that wait for it, and then lose them
 			if err := m.Kill(); err != nil {
 				return err
 			}
@@ -163,7 +164,7 @@ func (h hit) loseWrites() error {
 		return err
 	}
 	if len(h.lab.Nodes()) > 1 {
-		if err := h.lab.Cut(m.ID(), "*", lab.ReplicationLink); err != nil {
+		if err := h.lab.Cut(m.ID(), "*", view.ReplicationLink); err != nil {
 			return err
 		}
 	}
@@ -179,7 +180,7 @@ func (h hit) loseWrites() error {
 
 // openSlot begins to move the command's slot to another master.
 func (h hit) openSlot() (*lab.SlotMove, error) {
-	slot := lab.SlotOf(cmp.Or(h.at.key, h.strike.key)) // a client may wait for MULTI's reply before it names a key
+	slot := view.SlotOf(cmp.Or(h.at.key, h.strike.key)) // a client may wait for MULTI's reply before it names a key
 	owner, err := h.lab.FindOwner(h.aborted, slot)
 	if err != nil {
 		return nil, err

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/internal/lists"
 )
 
@@ -25,8 +26,8 @@ type settings struct {
 	maxCommands       int
 	labOptions        []lab.Option
 
-	open    func() (lab.Backend, error) // nil in simulated time
-	isShort bool                        // real time saves on outages
+	open    func() (backend.Backend, error) // nil in simulated time
+	isShort bool                            // real time saves on outages
 
 	fullTimeLimit time.Duration // in short settings, the time limit that simulated time would have
 }
@@ -107,8 +108,8 @@ func WithBackgroundWork() Option { return func(s *settings) { s.hasBackgroundWor
 //
 // The lab can stall only such a client, and can't cancel a child process's context. Cases that the
 // lab can't play don't count.
-func InRealTime[B lab.Backend](open func() (B, error)) Option {
-	return func(s *settings) { s.open = func() (lab.Backend, error) { return open() } }
+func InRealTime[B backend.Backend](open func() (B, error)) Option {
+	return func(s *settings) { s.open = func() (backend.Backend, error) { return open() } }
 }
 
 // KeepGoing runs all cases. Without it, the sweep stops at the first case that doesn't pass.

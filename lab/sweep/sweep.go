@@ -20,6 +20,7 @@ import (
 	"testing"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/internal/caller"
 	"redislab/lab/internal/decoy"
 	"redislab/lab/internal/idle"
@@ -33,7 +34,7 @@ type Body func(t *testing.T, l *lab.Lab, c *Case)
 // sweeper runs the cases of one sweep.
 type sweeper struct {
 	usual, full settings // which differ only in real time
-	newBackend  func() lab.Backend
+	newBackend  func() backend.Backend
 	topology    lab.Topology
 	body        Body
 	selection   selection
@@ -53,7 +54,7 @@ type attempt struct {
 
 // On implements inproc.Sweep. newBackend is called in each case's bubble, and returns a backend in simulated time.
 // [InRealTime] replaces it.
-func On(t *testing.T, newBackend func() lab.Backend, topology lab.Topology, body Body, opts ...Option) (r Report) {
+func On(t *testing.T, newBackend func() backend.Backend, topology lab.Topology, body Body, opts ...Option) (r Report) {
 	t.Helper()
 	full := fullSettings(opts)
 	if err := full.validate(); err != nil {

@@ -49,8 +49,8 @@ func (c *Case) awaitReplicas() error {
 	v := c.lab.View(c.aborted)
 	for _, n := range v.Nodes {
 		head := v.Node(masterOf(v, n.ID))
-		isConnected := n.Role == lab.Replica && n.LinkStatus == "up"
-		if isConnected && n.State == lab.StateUp && head.State == lab.StateUp {
+		isConnected := n.Role == view.Replica && n.LinkStatus == "up"
+		if isConnected && n.State == view.StateUp && head.State == view.StateUp {
 			if err := c.awaitReplica(c.lab.Node(n.ID), c.lab.Node(head.ID)); err != nil {
 				return err
 			}

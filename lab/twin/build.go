@@ -122,7 +122,7 @@ func (b *builder) checkCounts() error {
 
 func (b *builder) findClusterMembers() error {
 	b.members = lists.Filter(b.all, func(n *original) bool { return n.Role == view.Master && len(n.IDs) > 0 && !n.IsDown })
-	unserved := lab.SlotCount
+	unserved := view.SlotCount
 	for _, n := range b.members {
 		for _, s := range n.Slots {
 			unserved -= s.Last - s.First + 1

@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/evidence"
 	"redislab/lab/internal/carry"
@@ -20,6 +19,7 @@ import (
 	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 	"redislab/lab/textfile"
+	"redislab/lab/view"
 	"redislab/node/config/confline"
 )
 
@@ -98,12 +98,12 @@ func (b *builder) isInputFile(name string) bool {
 }
 
 // checkConfigs is the trial that asks the backend's parser. It returns the refusals of each configuration.
-func checkConfigs(b lab.Backend, configs []configcheck.Config) (result, error) {
+func checkConfigs(b backend.Backend, configs []configcheck.Config) (result, error) {
 	checker, ok := b.(backend.ConfigChecker)
 	if !ok {
 		return result{}, cmp.Or(b.Close(), say.Errorf("the backend %s can't check a configuration", "后端 %s 无法检查配置", b.Name()))
 	}
-	return result{BadLines: lists.Map(configs, func(c configcheck.Config) []backend.ConfigError { return c.Refusals(checker) })}, b.Close()
+	return result{BadLines: lists.Map(configs, func(c configcheck.Config) []view.ConfigError { return c.Refusals(checker) })}, b.Close()
 }
 
 // badLine is a line that the configurations of some nodes have, and that our node refuses.
@@ -113,7 +113,7 @@ type badLine struct {
 	ids   []string
 }
 
-func (c config) badLine(e backend.ConfigError) badLine {
+func (c config) badLine(e view.ConfigError) badLine {
 	bad := badLine{BadLine: c.Describe(e)}
 	if c.File != "" && e.Line > 0 {
 		bad.place = fmt.Sprint(c.File, ":", e.Line)

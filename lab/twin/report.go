@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/evidence"
 	"redislab/lab/internal/lists"
 	"redislab/lab/say"
@@ -19,7 +19,7 @@ import (
 //		inproc.Bubble(t, func(*testing.T) { trial(inproc.Sim()) })
 //		return nil
 //	}
-type Simulator func(trial func(lab.Backend)) error
+type Simulator func(trial func(backend.Backend)) error
 
 // Report says what each single failure does to a twin.
 type Report struct {

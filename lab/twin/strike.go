@@ -7,13 +7,13 @@ import (
 	"strings"
 	"time"
 
-	"redislab/lab"
 	"redislab/lab/internal/lists"
+	"redislab/lab/view"
 )
 
 // end applies a command to those of the nodes that haven't ended by themselves.
 func (r *run) end(verb string, ids ...string) {
-	if ids = lists.Filter(ids, func(id string) bool { return r.lab.Node(id).State() == lab.StateUp }); len(ids) > 0 {
+	if ids = lists.Filter(ids, func(id string) bool { return r.lab.Node(id).State() == view.StateUp }); len(ids) > 0 {
 		r.do(verb + " " + strings.Join(ids, " "))
 	}
 }

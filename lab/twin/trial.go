@@ -41,8 +41,8 @@ type result struct {
 	Seen     observation // before any failure, or after one that needs a cause
 	Refused  []string    // the commands that a node didn't take
 	Unsynced []string
-	NoWrites string                  // the client's errors, if it fails even before the failure
-	BadLines [][]backend.ConfigError // for each of Configs
+	NoWrites string               // the client's errors, if it fails even before the failure
+	BadLines [][]view.ConfigError // for each of Configs
 	Error    evidence.Text
 }
 
@@ -58,7 +58,7 @@ type run struct {
 	err    error
 }
 
-func (t trial) play(outer context.Context, b lab.Backend) (result, error) {
+func (t trial) play(outer context.Context, b backend.Backend) (result, error) {
 	if len(t.Configs) > 0 {
 		return checkConfigs(b, t.Configs)
 	}
@@ -127,7 +127,7 @@ func mayBeRefused(line string) bool {
 // ask returns nothing if the node doesn't answer.
 func (r *run) ask(id string, commands ...[]string) []lab.Reply {
 	n := r.lab.Node(id)
-	for try := 0; try < 2 && n.State() == lab.StateUp; try++ { // a sentinel closes the connections of a node whose role it changes
+	for try := 0; try < 2 && n.State() == view.StateUp; try++ { // a sentinel closes the connections of a node whose role it changes
 		if replies, err := n.Probe(context.Background(), commands...); err == nil {
 			return replies
 		}

@@ -15,9 +15,11 @@ import (
 	"github.com/redis/go-redis/v9/logging"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/evidence"
 	"redislab/lab/inproc"
 	"redislab/lab/twin"
+	"redislab/lab/view"
 	"redislab/node/testset"
 )
 
@@ -46,7 +48,7 @@ func build(input files, o twin.Options) (*twin.Twin, error) {
 
 func simulator(t *testing.T) twin.Simulator {
 	logging.Disable() // go-redis logs every failed dial, and Simulate sets a logger again
-	return func(trial func(lab.Backend)) error {
+	return func(trial func(backend.Backend)) error {
 		inproc.Bubble(t, func(*testing.T) { trial(inproc.Sim()) })
 		return nil
 	}
@@ -69,7 +71,7 @@ func sentinelFiles(replicas, sentinels []int, quorum int, serverLines string) fi
 func clusterFiles(masters int, replicaHost func(host int) int) files {
 	var nodes string
 	for i := range masters {
-		nodes += fmt.Sprintf("%040x 10.0.0.%d:7000@17000 master - 0 0 %d connected %d-%d\n", i+1, i+1, i+1, i*lab.SlotCount/masters, (i+1)*lab.SlotCount/masters-1)
+		nodes += fmt.Sprintf("%040x 10.0.0.%d:7000@17000 master - 0 0 %d connected %d-%d\n", i+1, i+1, i+1, i*view.SlotCount/masters, (i+1)*view.SlotCount/masters-1)
 		if host := replicaHost(i + 1); host > 0 {
 			nodes += fmt.Sprintf("%040x 10.0.0.%d:7001@17001 slave %040x 0 0 %d connected\n", 1000+i, host, i+1, i+1)
 		}

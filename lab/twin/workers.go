@@ -9,7 +9,7 @@ import (
 	"runtime"
 	"sync"
 
-	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/evidence"
 	"redislab/lab/say"
 )
@@ -19,7 +19,7 @@ type player func(trial) (result, error)
 
 func (simulate Simulator) player(ctx context.Context) player {
 	return func(t trial) (r result, err error) {
-		failed := simulate(func(b lab.Backend) { r, err = t.play(ctx, b) })
+		failed := simulate(func(b backend.Backend) { r, err = t.play(ctx, b) })
 		return r, cmp.Or(err, failed)
 	}
 }

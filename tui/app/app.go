@@ -14,7 +14,7 @@ import (
 
 	"redislab/exercises"
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/say"
 	"redislab/tui/i18n"
 	"redislab/tui/internal/kept"
@@ -64,7 +64,7 @@ type Config struct {
 	// SaveSummary writes the summary of the path to a new file, and returns the name of the file.
 	SaveSummary         func(markdown string) (file string, err error)
 	OpenSession         func(ex kit.Exercise, mode kit.Mode, l i18n.Lang) (lesson.Session, error)
-	MissingCapabilities func(ex kit.Exercise) []lab.Capability // what the backend lacks for a lesson
+	MissingCapabilities func(ex kit.Exercise) []backend.Capability // what the backend lacks for a lesson
 	// CheckServerVersion returns why the server's version doesn't fit a lesson, or nil. It may be nil itself.
 	CheckServerVersion func(ex kit.Exercise) error
 

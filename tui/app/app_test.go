@@ -14,6 +14,8 @@ import (
 	"redislab/exercises"
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 	"redislab/tui/golden"
 	"redislab/tui/i18n"
 	"redislab/tui/page"
@@ -80,10 +82,10 @@ func (w *fakeApp) config() Config {
 	return Config{
 		Theme: golden.PlainTheme(), Lang: kit.En, Mode: kit.Watch, Backend: "inproc", Store: w.store,
 		Chapters:            []kit.Chapter{{ID: "single", Title: kit.T("A single node", "单节点"), Lessons: lessons}},
-		MissingCapabilities: func(kit.Exercise) []lab.Capability { return nil },
+		MissingCapabilities: func(kit.Exercise) []backend.Capability { return nil },
 		OpenSession: func(ex kit.Exercise, mode kit.Mode, _ i18n.Lang) (lesson.Session, error) {
 			s := fake.New(ex)
-			s.LabView = lab.View{Nodes: []lab.NodeView{{ID: "node-1", Addr: "127.0.0.1:7001", Role: "master", State: lab.StateUp}}}
+			s.LabView = view.View{Nodes: []view.NodeView{{ID: "node-1", Addr: "127.0.0.1:7001", Role: "master", State: view.StateUp}}}
 			s.ProseByLang = map[kit.Lang]string{kit.En: "Store a key.", kit.Zh: "写一个键。"}
 			w.mu.Lock()
 			defer w.mu.Unlock()

@@ -11,7 +11,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
 	"redislab/exercises/walkthrough"
-	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/say"
 	"redislab/tui/i18n"
 	"redislab/tui/page"
@@ -73,9 +73,9 @@ func (m *Model) onwardFrom(c course.Course) *recap.Onward {
 	longest := slices.MaxFunc(c.Lessons(), func(a, b kit.Exercise) int { return len(a.Steps) - len(b.Steps) })
 	topology, nodes := "one-to-many", longest.Topology().Nodes
 	switch {
-	case slices.ContainsFunc(nodes, func(n lab.NodeSpec) bool { return n.Cluster }):
+	case slices.ContainsFunc(nodes, func(n backend.NodeSpec) bool { return n.Cluster }):
 		topology = "cluster"
-	case slices.ContainsFunc(nodes, func(n lab.NodeSpec) bool { return n.Sentinel }):
+	case slices.ContainsFunc(nodes, func(n backend.NodeSpec) bool { return n.Sentinel }):
 		topology = "sentinel"
 	}
 	onward := &recap.Onward{Playground: page.OpenPlayground{Topology: play.WithShortTimeout(topology)}}

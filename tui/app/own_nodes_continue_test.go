@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"redislab/exercises/documents"
-	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/view"
 	"redislab/tui/page"
 )
 
@@ -78,7 +78,7 @@ func TestABreakInThePromotionReturnsToItsStart(t *testing.T) {
 			b.leave()
 			b = b.continueOn(backend)
 			b.wantText("back at its start")
-			if b.session.Lab().MustNode("node-1").State() != lab.StateUp {
+			if b.session.Lab().MustNode("node-1").State() != view.StateUp {
 				t.Fatal("node-1 is down, want it up as at the step's start")
 			}
 

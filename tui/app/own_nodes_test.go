@@ -14,8 +14,8 @@ import (
 
 	"redislab/exercises/documents"
 	"redislab/exercises/kit"
-	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/view"
 	"redislab/tui/internal/kept"
 	"redislab/tui/page"
 	"redislab/tui/page/lesson"
@@ -117,7 +117,7 @@ func (b *builder) crash() {
 func (b *builder) write(key string) {
 	b.t.Helper()
 	master := b.session.Lab().MustNode("node-1")
-	if master.State() != lab.StateUp {
+	if master.State() != view.StateUp {
 		return
 	}
 	must(b.t, master.Client().Set(b.t.Context(), "own:"+key, 1, 0).Err())
@@ -128,7 +128,7 @@ func (b *builder) write(key string) {
 func (b *builder) keys() string {
 	b.t.Helper()
 	replica := b.session.Lab().MustNode("node-2")
-	if replica.State() != lab.StateUp {
+	if replica.State() != view.StateUp {
 		return ""
 	}
 	keys, err := replica.Client().Keys(b.t.Context(), "own:*").Result()

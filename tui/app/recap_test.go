@@ -8,7 +8,7 @@ import (
 	"redislab/exercises"
 	"redislab/exercises/kit"
 	"redislab/exercises/walkthrough"
-	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/tui/golden"
 	"redislab/tui/i18n"
 	"redislab/tui/page"
@@ -66,7 +66,7 @@ func (s *appDriver) visitPlayground(want string) {
 	switch {
 	case nodes[0].Cluster:
 		got = "cluster"
-	case slices.ContainsFunc(nodes, func(n lab.NodeSpec) bool { return n.Sentinel }):
+	case slices.ContainsFunc(nodes, func(n backend.NodeSpec) bool { return n.Sentinel }):
 		got = "sentinel"
 	}
 	if got != want {

@@ -10,7 +10,7 @@ import (
 	"redislab/exercises/documents"
 	"redislab/exercises/kit"
 	"redislab/exercises/walkthrough"
-	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/tui/page"
 )
 
@@ -53,9 +53,9 @@ func TestADocumentGoesOnWhereItWasLeft(t *testing.T) {
 
 func TestAWalkStopsBeforeALessonThatCannotRun(t *testing.T) {
 	s := newAppDriver(t, t.TempDir())
-	s.cfg.MissingCapabilities = func(ex kit.Exercise) []lab.Capability {
+	s.cfg.MissingCapabilities = func(ex kit.Exercise) []backend.Capability {
 		if ex.ID == documents.ReplicasID {
-			return []lab.Capability{lab.CanFault}
+			return []backend.Capability{backend.CanFault}
 		}
 		return nil
 	}

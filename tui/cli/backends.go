@@ -15,7 +15,7 @@ import (
 	"github.com/testcontainers/testcontainers-go/log"
 
 	"redislab/docker"
-	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/lab/proc"
 	"redislab/lab/say"
@@ -23,17 +23,17 @@ import (
 	"redislab/tui/headless"
 )
 
-// backend is a way to run nodes, with its name for --backend.
-type backend struct {
+// backendChoice is a way to run nodes, with its name for --backend.
+type backendChoice struct {
 	name, description string
-	open              func(s settings) (lab.Backend, error)
+	open              func(s settings) (backend.Backend, error)
 	simulated         bool // only works in simulated time
 }
 
-func backends() []backend {
-	return []backend{
-		{"inproc", "in this process", func(settings) (lab.Backend, error) { return inproc.New(), nil }, false},
-		{"sim", "in this process, in simulated time; for run and grade only", func(settings) (lab.Backend, error) { return inproc.Sim(), nil }, true},
+func backends() []backendChoice {
+	return []backendChoice{
+		{"inproc", "in this process", func(settings) (backend.Backend, error) { return inproc.New(), nil }, false},
+		{"sim", "in this process, in simulated time; for run and grade only", func(settings) (backend.Backend, error) { return inproc.Sim(), nil }, true},
 		{"proc", "as redislab-node processes", openProcBackend, false},
 		{"redis", "as real redis-server or valkey-server processes", openRedisBackend, false},
 		{"docker", "in containers of redislab-node", openDockerNode, false},
@@ -69,13 +69,13 @@ func backendNames() string {
 }
 
 // findBackend returns the backend that the flags name. If live is set, it rejects backends that need simulated time.
-func findBackend(s settings, live bool) (backend, error) {
+func findBackend(s settings, live bool) (backendChoice, error) {
 	name := s.backend
 	if s.server != "" && !strings.HasSuffix(name, "redis") {
-		return backend{}, asUsageError(errors.New("--server names a real server: add --backend redis, or --backend docker-redis for an image"))
+		return backendChoice{}, asUsageError(errors.New("--server names a real server: add --backend redis, or --backend docker-redis for an image"))
 	}
 	if _, err := version.FromEnvironment(os.Getenv); err != nil {
-		return backend{}, asUsageError(err)
+		return backendChoice{}, asUsageError(err)
 	}
 	var names []string
 	for _, b := range backends() {
@@ -88,7 +88,7 @@ func findBackend(s settings, live bool) (backend, error) {
 			names = append(names, b.name)
 		}
 	}
-	return backend{}, asUsageError(fmt.Errorf("unknown backend %q: use %s", name, strings.Join(names, ", ")))
+	return backendChoice{}, asUsageError(fmt.Errorf("unknown backend %q: use %s", name, strings.Join(names, ", ")))
 }
 
 const (
@@ -110,7 +110,7 @@ func findNodeProgram() (string, error) {
 }
 
 // openProcBackend finds the node program: the one named by --node, the one beside this program, or one on PATH.
-func openProcBackend(s settings) (lab.Backend, error) {
+func openProcBackend(s settings) (backend.Backend, error) {
 	if s.node != "" {
 		return proc.NodeAt(s.node)
 	}
@@ -124,17 +124,17 @@ func openProcBackend(s settings) (lab.Backend, error) {
 }
 
 // openRedisBackend runs the program named by --server, or the one that package proc finds.
-func openRedisBackend(s settings) (lab.Backend, error) {
+func openRedisBackend(s settings) (backend.Backend, error) {
 	if s.server != "" {
 		return proc.RedisAt(s.server)
 	}
 	return proc.Redis()
 }
 
-func openDockerNode(s settings) (lab.Backend, error) { return openDockerBackend(s) }
+func openDockerNode(s settings) (backend.Backend, error) { return openDockerBackend(s) }
 
 // openDockerRedis runs the image named by --server, or else makes one of the program that package proc finds.
-func openDockerRedis(s settings) (lab.Backend, error) {
+func openDockerRedis(s settings) (backend.Backend, error) {
 	if s.server != "" {
 		return openDockerBackend(s, docker.Image(s.server), docker.WithPullProgress(s.reportPull))
 	}
@@ -142,7 +142,7 @@ func openDockerRedis(s settings) (lab.Backend, error) {
 }
 
 // openDockerBackend silences testcontainers-go, which would otherwise write messages over the screen.
-func openDockerBackend(s settings, opts ...docker.Option) (lab.Backend, error) {
+func openDockerBackend(s settings, opts ...docker.Option) (backend.Backend, error) {
 	log.SetDefault(log.NewNoopLogger())
 	b, err := docker.Open(cmp.Or(s.ctx, context.Background()), append(opts, docker.UseDockerContext())...)
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
-	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/lab/say"
 	"redislab/node/process"
@@ -41,10 +41,10 @@ type classroom struct {
 	lastValidChapters []kit.Chapter // the teacher's own lessons at that time
 	roster            *roster.Roster
 	memoryBudget      *inproc.Budget
-	capabilities      lab.Capabilities // of a student's lab
-	scriptSlots       chan struct{}    // limits the long scripts that run at a time in all labs together
-	joinedStudents    sync.Map         // the students who have logged in since the class began
-	backendByStudent  sync.Map         // the latest backend of each student
+	capabilities      backend.Capabilities // of a student's lab
+	scriptSlots       chan struct{}        // limits the long scripts that run at a time in all labs together
+	joinedStudents    sync.Map             // the students who have logged in since the class began
+	backendByStudent  sync.Map             // the latest backend of each student
 
 	sshAddr, webAddr   *net.TCPAddr
 	advertisedAddr     publicAddr
@@ -202,7 +202,7 @@ func (c *classroom) openStudentProgram(student string, theme *widget.Theme) (ser
 	s := c.settings
 	s.backend, s.ports, s.stateDir = "inproc", ports.UseLessonPorts, state.StudentDir(c.stateDir, student)
 	s.preferSavedLang, s.customLessons = true, c.lastValidChapters
-	cfg, reg, err := newAppConfigOn(backend{name: "inproc", open: func(settings) (lab.Backend, error) {
+	cfg, reg, err := newAppConfigOn(backendChoice{name: "inproc", open: func(settings) (backend.Backend, error) {
 		b := c.newBackend()
 		c.backendByStudent.Store(student, b)
 		return b, nil

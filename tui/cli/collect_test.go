@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/collect"
 	"redislab/lab/inproc"
 	"redislab/lab/proc"
@@ -52,7 +53,7 @@ func TestCollectStatus(t *testing.T) {
 }
 
 // onOursAndRedis runs a test on our nodes, and on real Redis if it is there.
-func onOursAndRedis(t *testing.T, test func(*testing.T, lab.Backend)) {
+func onOursAndRedis(t *testing.T, test func(*testing.T, backend.Backend)) {
 	t.Setenv(collect.PasswordVariable, "")
 	t.Setenv(collect.SentinelPasswordVariable, "")
 	t.Run("inproc", func(t *testing.T) { test(t, inproc.New()) })
@@ -66,7 +67,7 @@ func onOursAndRedis(t *testing.T, test func(*testing.T, lab.Backend)) {
 }
 
 func TestCollectCertificates(t *testing.T) {
-	onOursAndRedis(t, func(t *testing.T, b lab.Backend) {
+	onOursAndRedis(t, func(t *testing.T, b backend.Backend) {
 		l, run := lab.Run(t, lab.OneToOne(), b, lab.WithTLS(), lab.CertifiedAs("db.example")), statusChecker(t)
 		for _, n := range l.Nodes() {
 			if err := n.Do(t.Context(), "CONFIG", "SET", "tls-auth-clients", "yes").Err(); err != nil {
@@ -92,7 +93,7 @@ func TestCollectCertificates(t *testing.T) {
 }
 
 func TestCollectSentinelUser(t *testing.T) {
-	onOursAndRedis(t, func(t *testing.T, b lab.Backend) {
+	onOursAndRedis(t, func(t *testing.T, b backend.Backend) {
 		l, run := lab.Run(t, lab.Sentinel(1, 1), b), statusChecker(t)
 		for _, command := range [][]any{
 			{"ACL", "SETUSER", "collect", "on", ">hunter2", "+info", "+sentinel|myid", "+sentinel|masters", "+sentinel|replicas", "+sentinel|sentinels"},
@@ -113,7 +114,7 @@ func TestCollectSentinelUser(t *testing.T) {
 }
 
 func TestCollectPasswordPerMaster(t *testing.T) {
-	onOursAndRedis(t, func(t *testing.T, b lab.Backend) {
+	onOursAndRedis(t, func(t *testing.T, b backend.Backend) {
 		l := lab.Run(t, lab.Sentinel(1, 1), b, lab.WithPassword("hunter2"))
 		t.Setenv(collect.SentinelPasswordVariable, "hunter2")
 		t.Setenv(collect.MasterPasswordPrefix+"OTHER", "wrong")

@@ -15,6 +15,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/own"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/lab/say"
 	"redislab/lab/textfile"
@@ -155,7 +156,7 @@ func lint(cmd *cobra.Command, lang kit.Lang, name string, timeout time.Duration)
 	return runSimulated(func(sim simulator) bool {
 		sum := headless.Run(cmd.Context(), headless.Options{
 			Lessons: lessons.Chapter.Lessons, Mode: kit.Do, Lang: lang, WrapRun: sim.run, LessonTimeout: timeout, StopGracePeriod: lessonGrace, ProgressOut: cmd.ErrOrStderr(),
-			OpenBackend: func() (lab.Backend, error) { return inproc.Sim(), nil },
+			OpenBackend: func() (backend.Backend, error) { return inproc.Sim(), nil },
 		})
 		found := printMistakes(out, lang, dir, mistakesOf(sum, lessons))
 		if sum.Abandoned {

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/control"
 	"redislab/lab/explore"
 	"redislab/lab/inproc"
@@ -100,7 +101,7 @@ func (f *drillFlags) prepare(cmd *cobra.Command, args []string, lang say.Lang) (
 		return 0, err
 	}
 	f.drill.Program = userProgram(f.search.program, lang)
-	f.drill.Open = func(run *explore.Run) (lab.Backend, error) {
+	f.drill.Open = func(run *explore.Run) (backend.Backend, error) {
 		if f.backend == "inproc" {
 			return inproc.New(inproc.Recording(run)), nil
 		}

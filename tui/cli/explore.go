@@ -19,6 +19,7 @@ import (
 
 	"redislab/exercises/play"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/control"
 	"redislab/lab/explore"
 	"redislab/lab/inproc"
@@ -227,7 +228,7 @@ func (s searchFlags) settings() (explore.Settings, error) {
 func (s searchFlags) run(ctx context.Context, settings explore.Settings, lang say.Lang, progress func(explore.Report)) (explore.Report, error) {
 	if s.program != nil {
 		defer delayExit(ctx)() // until the programs are killed
-		backend := func(run *explore.Run) lab.Backend { return inproc.New(inproc.Recording(run)) }
+		backend := func(run *explore.Run) backend.Backend { return inproc.New(inproc.Recording(run)) }
 		r, err := explore.Search(ctx, settings, explore.ProgramPlayer(settings, backend, userProgram(s.program, lang)), progress)
 		if f := r.Failure; f != nil && len(f.Scenario.Lines) == 0 {
 			return r, say.Errorf("the program fails without any fault:\n%s", "即使没有故障，程序也会失败：\n%s", s.hide(f.Output))

@@ -15,7 +15,7 @@ import (
 	"redislab/exercises"
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
-	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/node/testset"
 	"redislab/tui/app"
@@ -119,7 +119,7 @@ func TestNewcomerReachesFirstStep(t *testing.T) {
 
 // followCues runs the program in simulated time until a step is passed and the screen has shown some texts. It returns the number of keys.
 func followCues(t *testing.T, cues []cue, lesson, step string, shows []string) (keys int) {
-	sim := backend{name: "sim", open: func(settings) (lab.Backend, error) { return inproc.Sim(), nil }}
+	sim := backendChoice{name: "sim", open: func(settings) (backend.Backend, error) { return inproc.Sim(), nil }}
 	cfg, reg, err := newAppConfigOn(sim, settings{backend: "inproc", ports: "free", lang: "en", stateDir: t.TempDir()})
 	if err != nil {
 		t.Fatal(err)

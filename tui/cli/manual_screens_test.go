@@ -12,7 +12,7 @@ import (
 
 	"redislab/exercises"
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/node/testset"
 	"redislab/tui/app"
@@ -101,7 +101,7 @@ func TestManualShowsTaskAndItsSolution(t *testing.T) {
 // followGuide opens a page at 80×24 and follows cues. Each of the lines must then appear on the screen.
 func followGuide(t *testing.T, s settings, cues []cue, lines []string) {
 	inproc.Bubble(t, func(t *testing.T) {
-		sim := backend{name: "sim", open: func(settings) (lab.Backend, error) { return inproc.Sim(), nil }}
+		sim := backendChoice{name: "sim", open: func(settings) (backend.Backend, error) { return inproc.Sim(), nil }}
 		s.backend, s.ports, s.stateDir = "inproc", "7001", t.TempDir()
 		cfg, reg, err := newAppConfigOn(sim, s)
 		if err != nil {

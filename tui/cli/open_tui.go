@@ -21,6 +21,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/collect"
 	"redislab/lab/say"
 	"redislab/tui/app"
@@ -189,7 +190,7 @@ func taskSeed() uint {
 }
 
 // newAppConfigOn is like newAppConfig with a given backend, which --backend need not know.
-func newAppConfigOn(chosen backend, s settings) (app.Config, *session.Registry, error) {
+func newAppConfigOn(chosen backendChoice, s settings) (app.Config, *session.Registry, error) {
 	var cfg app.Config
 	at, err := ports.Parse(s.ports)
 	if err != nil {
@@ -231,7 +232,7 @@ func newAppConfigOn(chosen backend, s settings) (app.Config, *session.Registry, 
 	if mode := kit.Mode(saved.Mode); slices.Contains(kit.Modes(), mode) {
 		cfg.Mode = mode
 	}
-	cfg.MissingCapabilities = func(ex kit.Exercise) []lab.Capability { return caps.Missing(ex.Needs...) }
+	cfg.MissingCapabilities = func(ex kit.Exercise) []backend.Capability { return caps.Missing(ex.Needs...) }
 	cfg.CheckServerVersion = func(ex kit.Exercise) error { return kit.WrongVersion(ex, caps) }
 	reg := session.NewRegistry()
 	cfg.SaveSummary = func(markdown string) (string, error) { return saveSummary(markdown, ".", store.dir) }
@@ -289,7 +290,7 @@ func (s *settings) chapters() ([]kit.Chapter, error) {
 }
 
 // warnAboutServer prints the warning about a backend's real server, if there is one.
-func (s settings) warnAboutServer(w io.Writer, caps lab.Capabilities) {
+func (s settings) warnAboutServer(w io.Writer, caps backend.Capabilities) {
 	if s.ctx != nil && s.ctx.Err() != nil { // ctrl-c also ends a server that is being asked for its version
 		return
 	}
@@ -299,10 +300,10 @@ func (s settings) warnAboutServer(w io.Writer, caps lab.Capabilities) {
 }
 
 // probeCapabilities returns what a backend can do, before any lesson needs it.
-func probeCapabilities(chosen backend, s settings) (lab.Capabilities, error) {
+func probeCapabilities(chosen backendChoice, s settings) (backend.Capabilities, error) {
 	b, err := chosen.open(s)
 	if err != nil {
-		return lab.Capabilities{}, err
+		return backend.Capabilities{}, err
 	}
 	caps := b.Capabilities()
 	if err := b.Close(); err != nil {

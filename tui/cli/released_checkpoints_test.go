@@ -12,6 +12,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/inproc"
 	"redislab/lab/proc"
+	"redislab/lab/view"
 	"redislab/node/syserr"
 	"redislab/node/testset"
 	"redislab/tui/internal/kept"
@@ -174,7 +175,7 @@ func TestReleasedLabCheckpointOpens(t *testing.T) {
 		wantReply(t, l, "node-2", "cluster nodes", `.* \[100-<-4148e4aa\w+\].*`)
 		wantReply(t, l, "node-1", "config get maxmemory-policy", "maxmemory-policy allkeys-lfu")
 		wantReply(t, l, "node-1", "acl users", "ann default")
-		if got, want := l.Faults(), []lab.Fault{{Kind: "cut", From: "node-5", To: "node-6"}}; !slices.Equal(got, want) {
+		if got, want := l.Faults(), []view.Fault{{Kind: "cut", From: "node-5", To: "node-6"}}; !slices.Equal(got, want) {
 			t.Errorf("faults = %v, want %v", got, want)
 		}
 	})

@@ -213,8 +213,8 @@ func TestReleasedLabsOpen(t *testing.T) {
 			}
 			l := inproc.Run(t, topology, lab.Dir(copyReleasedDir(t, "labs/"+c.folder)))
 			master := l.MustNode(c.master)
-			if role, err := master.Role(t.Context()); role != lab.Master {
-				t.Fatalf("%s is a %s, %v, want %v", c.master, role, err, lab.Master)
+			if role, err := master.Role(t.Context()); role != view.Master {
+				t.Fatalf("%s is a %s, %v, want %v", c.master, role, err, view.Master)
 			}
 			if copies, _ := filepath.Glob(filepath.Join(l.Dir(), "before-*")); copies != nil {
 				t.Errorf("the start has made the copies %v, want none", copies)

@@ -14,6 +14,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/node/testset"
 	"redislab/tui/app"
@@ -67,7 +68,7 @@ func wantReply(t *testing.T, l *lab.Lab, node, command, want string) {
 // The network is simulated, because the kept nodes have fixed ports.
 func releasedAppConfig(t *testing.T, folder string) (app.Config, *session.Registry) {
 	s := settings{backend: "inproc", ports: "free", lang: "en", stateDir: copyReleasedDir(t, folder)}
-	sim := backend{name: "sim", open: func(settings) (lab.Backend, error) { return inproc.Sim(), nil }}
+	sim := backendChoice{name: "sim", open: func(settings) (backend.Backend, error) { return inproc.Sim(), nil }}
 	cfg, reg, err := newAppConfigOn(sim, s)
 	if err != nil {
 		t.Fatal(err)

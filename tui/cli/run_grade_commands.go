@@ -14,6 +14,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/control"
 	"redislab/lab/say"
 	"redislab/node/product"
@@ -52,7 +53,7 @@ type runFlags struct {
 	mainRoute     bool
 	runs          int
 	seed          uint64
-	chosenBackend backend
+	chosenBackend backendChoice
 }
 
 func runCommand(root *settings) *cobra.Command {
@@ -305,7 +306,7 @@ func (f *runFlags) options(root *settings, words []string) (headless.Options, er
 	if f.chosenBackend, err = findBackend(f.settings, false); err != nil {
 		return o, err
 	}
-	o.OpenBackend = func() (lab.Backend, error) { return f.chosenBackend.open(f.settings) }
+	o.OpenBackend = func() (backend.Backend, error) { return f.chosenBackend.open(f.settings) }
 	at, err := ports.Parse(f.ports)
 	if err != nil {
 		return o, asUsageError(err)

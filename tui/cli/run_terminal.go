@@ -9,7 +9,7 @@ import (
 	"github.com/charmbracelet/x/term"
 
 	"redislab/docker"
-	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/say"
 	"redislab/tui/headless"
 	"redislab/tui/widget"
@@ -36,7 +36,7 @@ func liveTerminal(out io.Writer, asciiOnly bool) *headless.Terminal {
 }
 
 // describeContainers returns nil for a backend without containers.
-func describeContainers(ctx context.Context, b lab.Backend) []headless.Detail {
+func describeContainers(ctx context.Context, b backend.Backend) []headless.Detail {
 	inDocker, ok := b.(*docker.Backend)
 	if !ok {
 		return nil
@@ -45,7 +45,7 @@ func describeContainers(ctx context.Context, b lab.Backend) []headless.Detail {
 }
 
 // printContainers prints the heading of run in plain text, or nothing for a backend without containers.
-func printContainers(ctx context.Context, w io.Writer, b lab.Backend, lang say.Lang) {
+func printContainers(ctx context.Context, w io.Writer, b backend.Backend, lang say.Lang) {
 	plainTerminal(w).PrintDetails(describeContainers(ctx, b), lang)
 }
 

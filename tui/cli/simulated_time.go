@@ -7,7 +7,7 @@ import (
 	"os"
 	"testing"
 
-	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 )
 
@@ -46,7 +46,7 @@ func (s simulator) run(f func()) error {
 }
 
 // repeat implements headless.Options.Repeat.
-func (s simulator) repeat(seed uint64, f func(lab.Backend)) error {
+func (s simulator) repeat(seed uint64, f func(backend.Backend)) error {
 	return s.subtest(func(t *testing.T) { inproc.Repeat(t, seed, func(_ *testing.T, b *inproc.Backend) { f(b) }) })
 }
 

@@ -7,12 +7,13 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/say"
+	"redislab/lab/view"
 	"redislab/node/event"
 	"redislab/node/resp"
 )
 
 // printLabChanges prints a line for each death, start and promotion among a lab's events, until ctx ends.
-func printLabChanges(ctx context.Context, w io.Writer, l *lab.Lab, events <-chan lab.Event, lang say.Lang) {
+func printLabChanges(ctx context.Context, w io.Writer, l *lab.Lab, events <-chan view.Event, lang say.Lang) {
 	for {
 		select {
 		case <-ctx.Done():
@@ -29,7 +30,7 @@ func printLabChanges(ctx context.Context, w io.Writer, l *lab.Lab, events <-chan
 }
 
 // describeChange returns "" for any other event.
-func describeChange(l *lab.Lab, e lab.Event, lang say.Lang) string {
+func describeChange(l *lab.Lab, e view.Event, lang say.Lang) string {
 	switch e.Kind {
 	case lab.EventKilled, lab.EventStopped, lab.EventExited, lab.EventStarted:
 		return e.In(lang)
@@ -42,9 +43,9 @@ func describeChange(l *lab.Lab, e lab.Event, lang say.Lang) string {
 }
 
 // isPromotion takes one kind of event for each promotion. In a cluster, real Redis doesn't log a change of role.
-func isPromotion(e lab.Event, isCluster bool) bool {
+func isPromotion(e view.Event, isCluster bool) bool {
 	if !isCluster {
-		return e.Kind == event.Role && e.Fields["role"] == string(lab.Master)
+		return e.Kind == event.Role && e.Fields["role"] == string(view.Master)
 	}
 	isTakeover := e.Kind == event.ClusterManual && e.Fields["state"] == "takeover"
 	return isTakeover || e.Kind == event.ClusterWon

@@ -19,7 +19,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/evidence"
 	"redislab/lab/inproc"
 	"redislab/lab/say"
@@ -182,7 +182,7 @@ func serveTrials(cmd *cobra.Command) error {
 	}
 	out := cmd.OutOrStdout() // now, since simulated time replaces standard output
 	return runSimulated(func(sim simulator) bool {
-		return twin.Serve(cmd.Context(), cmd.InOrStdin(), out, func(trial func(lab.Backend)) error {
+		return twin.Serve(cmd.Context(), cmd.InOrStdin(), out, func(trial func(backend.Backend)) error {
 			return sim.run(func() { trial(inproc.Sim()) })
 		}) == nil
 	})

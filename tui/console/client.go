@@ -12,7 +12,7 @@ import (
 	"sync"
 	"syscall"
 
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/dialog"
 	"redislab/node/resp"
 	"redislab/node/syserr"
@@ -38,8 +38,8 @@ type Client struct {
 	mayRunLater bool // it was sent, and then given up
 	Streaming   bool // after SUBSCRIBE or MONITOR: replies arrive without a command
 
-	Asking   bool          // send ASKING before the next command, because its slot is moving to this node
-	Redirect *lab.Redirect // where the last reply redirected the client, or nil
+	Asking   bool           // send ASKING before the next command, because its slot is moving to this node
+	Redirect *view.Redirect // where the last reply redirected the client, or nil
 }
 
 // NewClient returns a client. It connects when the first command is sent.

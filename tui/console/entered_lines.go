@@ -11,6 +11,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/lab/say"
+	"redislab/lab/view"
 	"redislab/tui/i18n"
 	"redislab/tui/internal/transcript"
 )
@@ -112,7 +113,7 @@ func (m Model) fromProse(line string) string {
 		return strings.ToLower(line)
 	case words[0] != "start":
 		return line
-	case strings.HasPrefix(words[1], string(lab.SentinelRole)):
+	case strings.HasPrefix(words[1], string(view.SentinelRole)):
 		return "redis-sentinel " + words[1] + "/sentinel.conf"
 	}
 	return "redis-server " + words[1] + "/redis.conf"

@@ -8,8 +8,8 @@ import (
 	"github.com/charmbracelet/bubbles/textinput"
 	tea "github.com/charmbracelet/bubbletea"
 
-	"redislab/lab"
 	"redislab/lab/say"
+	"redislab/lab/view"
 	"redislab/node/resp"
 	"redislab/tui/i18n"
 	"redislab/tui/internal/transcript"
@@ -56,9 +56,9 @@ type Model struct {
 // DoneMsg reports that a target has answered a line.
 type DoneMsg struct {
 	Target, Output string
-	Redirect       *lab.Redirect // where the reply redirects the client, or nil
-	GivenUp        bool          // the learner has cancelled the command
-	MayRunLater    bool          // at a node, since it had been sent by then
+	Redirect       *view.Redirect // where the reply redirects the client, or nil
+	GivenUp        bool           // the learner has cancelled the command
+	MayRunLater    bool           // at a node, since it had been sent by then
 	streaming      bool
 	unreachable    bool // the node refused the connection
 	job            *job // nil for a command at a node

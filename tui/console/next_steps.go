@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/i18n"
 )
 
@@ -48,12 +48,12 @@ func (m Model) adviceOnRefusal(refused string) string {
 // nextLiveNode returns the first node from the prompt on that answers, and how often ctrl+t leads there. It prefers a
 // sentinel in place of a sentinel, and otherwise a node with data.
 func (m Model) nextLiveNode(refused string) (presses int, t Target, ok bool) {
-	wantsSentinel := strings.HasPrefix(refused, string(lab.SentinelRole))
+	wantsSentinel := strings.HasPrefix(refused, string(view.SentinelRole))
 	for i := range m.targets {
 		next := m.targets[(m.targetIndex+i)%len(m.targets)]
 		switch {
 		case next.Role == "" || next.ID == refused:
-		case wantsSentinel == (next.Role == string(lab.SentinelRole)):
+		case wantsSentinel == (next.Role == string(view.SentinelRole)):
 			return i, next, true
 		case !ok:
 			presses, t, ok = i, next, true

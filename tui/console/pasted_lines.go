@@ -156,7 +156,7 @@ func (m *Model) adviceFor(msg DoneMsg) string {
 		return ""
 	}
 	file := "/redis.conf"
-	if strings.HasPrefix(msg.Target, string(lab.SentinelRole)) {
+	if strings.HasPrefix(msg.Target, string(view.SentinelRole)) {
 		file = "/sentinel.conf"
 	}
 	quoted := "'" + strings.ReplaceAll(msg.Line(), "'", `'\''`) + "'"
@@ -167,7 +167,7 @@ func (m *Model) adviceFor(msg DoneMsg) string {
 // node, or the usage.
 func (m *Model) workingLabLine(spec lab.CommandSpec, args []string, node string) string {
 	line := strings.Join(append([]string{spec.Name}, args...), " ")
-	names := slices.Concat(m.targetNames(""), m.targets[m.labIndex()].Names, []string{string(lab.Master), "*"})
+	names := slices.Concat(m.targetNames(""), m.targets[m.labIndex()].Names, []string{string(view.Master), "*"})
 	isStranger := func(word string) bool {
 		return !slices.Contains(names, word) && !strings.HasPrefix(word, "key:") && !strings.HasPrefix(word, "slot:")
 	}

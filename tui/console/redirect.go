@@ -17,12 +17,12 @@ import (
 )
 
 // readRedirect returns where a reply redirects the client, or nil if it does not.
-func (c *Client) readRedirect(r resp.Value) *lab.Redirect {
+func (c *Client) readRedirect(r resp.Value) *view.Redirect {
 	to, ok := dialog.ReadRedirect(r, c.addr)
 	if !ok {
 		return nil
 	}
-	return &lab.Redirect{Slot: to.Slot, Ask: to.Ask, From: c.addr, To: to.To}
+	return &view.Redirect{Slot: to.Slot, Ask: to.Ask, From: c.addr, To: to.To}
 }
 
 // isAt reports whether addr is the target's, by IP address or by host name.

@@ -18,7 +18,7 @@ import (
 
 	"redislab/exercises"
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/evidence"
 	"redislab/lab/inproc"
 	"redislab/lab/say"
@@ -173,7 +173,7 @@ func TestWhatIfHTMLInChromium(t *testing.T) {
 		t.Fatal(err)
 	}
 	logging.Disable() // go-redis logs every failed dial
-	report, err := tw.WhatIf(t.Context(), func(trial func(lab.Backend)) error {
+	report, err := tw.WhatIf(t.Context(), func(trial func(backend.Backend)) error {
 		inproc.Bubble(t, func(*testing.T) { trial(inproc.Sim()) })
 		return nil
 	}, "appendonly=yes")

@@ -9,6 +9,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/tui/golden"
 	"redislab/tui/headless"
@@ -32,7 +33,7 @@ func TestTerminalShowsDockerCommands(t *testing.T) {
 	var out strings.Builder
 	o := simulatedOptions(t, kit.Exercise{ID: "a/b", Topology: lab.Single, Steps: []kit.Step{step}})
 	o.Mode = kit.Watch
-	o.OpenBackend = func() (lab.Backend, error) { return fakeContainers{inproc.Sim()}, nil }
+	o.OpenBackend = func() (backend.Backend, error) { return fakeContainers{inproc.Sim()}, nil }
 	o.Terminal = &headless.Terminal{Out: &out, Theme: golden.PlainTheme(), Width: func() int { return 80 }}
 	sum := headless.Run(t.Context(), o)
 	got := regexp.MustCompile(`with Docker: .*`).FindAllString(out.String(), -1)

@@ -11,6 +11,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/tui/headless"
 )
@@ -64,7 +65,7 @@ func TestParseTopology(t *testing.T) {
 
 // headlessLesson returns a lesson with a step for the learner to solve. If broken is set, its check never
 // holds.
-func headlessLesson(id string, broken bool, needs ...lab.Capability) kit.Exercise {
+func headlessLesson(id string, broken bool, needs ...backend.Capability) kit.Exercise {
 	check := kit.Check{Name: kit.T("k is v", "k 是 v"), Within: 50 * time.Millisecond, Probe: func(ctx context.Context, r *kit.Run) (string, error) {
 		got, err := r.Lab.Node("node-1").Client().Get(ctx, "k").Result()
 		if err == nil && broken {
@@ -83,13 +84,13 @@ func runHeadless(t *testing.T, lessons ...kit.Exercise) (headless.Summary, strin
 	var out bytes.Buffer
 	sum := headless.Run(context.Background(), headless.Options{
 		Lessons: lessons, Mode: kit.Do, Lang: kit.En, LessonTimeout: time.Minute, Backend: "inproc", ResultOut: &out,
-		OpenBackend: func() (lab.Backend, error) { return inproc.New(), nil },
+		OpenBackend: func() (backend.Backend, error) { return inproc.New(), nil },
 	})
 	return sum, out.String()
 }
 
 func TestRunPasses(t *testing.T) {
-	sum, out := runHeadless(t, headlessLesson("a/good", false), headlessLesson("a/skipped", false, lab.CanRealRedis))
+	sum, out := runHeadless(t, headlessLesson("a/good", false), headlessLesson("a/skipped", false, backend.CanRealRedis))
 	full := headless.Score{Passed: 3, Total: 3, Percent: 100}
 	if !sum.OK || sum.Passed != 1 || sum.Skipped != 1 || sum.Score != full {
 		t.Errorf("got %+v; want OK, 1 passed, 1 skipped, and the score %+v", sum, full)
@@ -108,7 +109,7 @@ func TestRunInChinese(t *testing.T) {
 	ex.Steps[1].Checks[0].Probe = func(context.Context, *kit.Run) (string, error) { return "", errors.New("not yet") }
 	sum := headless.Run(context.Background(), headless.Options{
 		Lessons: []kit.Exercise{ex}, Mode: kit.Do, Lang: kit.Zh, Backend: "inproc", ResultOut: &out,
-		OpenBackend: func() (lab.Backend, error) { return inproc.New(), nil },
+		OpenBackend: func() (backend.Backend, error) { return inproc.New(), nil },
 	})
 	headless.PrintSummary(&out, sum, kit.Zh)
 	for _, want := range []string{"✓ k 是 v — 看到：v", "✗ k 是 v — 看到：not yet", "未通过：2/3 项检查", "失败：模式 do"} {
@@ -144,7 +145,7 @@ func TestRunNoticesChecksThatProveNothing(t *testing.T) {
 }
 
 func TestEmptyRunFails(t *testing.T) {
-	if sum, _ := runHeadless(t, headlessLesson("a/skipped", false, lab.CanRealRedis)); sum.OK {
+	if sum, _ := runHeadless(t, headlessLesson("a/skipped", false, backend.CanRealRedis)); sum.OK {
 		t.Error("only skipped lessons pass")
 	}
 	if sum, _ := runHeadless(t); sum.OK {
@@ -156,7 +157,7 @@ func TestRunTimesOut(t *testing.T) {
 	ex := headlessLesson("a/slow", true)
 	ex.Steps[0].Checks[0].Within = time.Hour
 	sum := headless.Run(context.Background(), headless.Options{Lessons: []kit.Exercise{ex}, Mode: kit.Watch, Lang: kit.En, LessonTimeout: 300 * time.Millisecond,
-		OpenBackend: func() (lab.Backend, error) { return inproc.New(), nil }})
+		OpenBackend: func() (backend.Backend, error) { return inproc.New(), nil }})
 	if sum.OK || !strings.Contains(sum.Lessons[0].Error, "not done within 300ms (--timeout)") {
 		t.Errorf("got %+v; want sum.OK = false, sum.Lessons[0].Error to contain %q", sum.Lessons[0], "not done within 300ms (--timeout)")
 	}
@@ -164,7 +165,7 @@ func TestRunTimesOut(t *testing.T) {
 
 func TestBackendThatDoesNotOpen(t *testing.T) {
 	sum := headless.Run(context.Background(), headless.Options{Lessons: []kit.Exercise{headlessLesson("a/x", false)}, Mode: kit.Watch,
-		OpenBackend: func() (lab.Backend, error) { return nil, fmt.Errorf("no server here") }})
+		OpenBackend: func() (backend.Backend, error) { return nil, fmt.Errorf("no server here") }})
 	if sum.OK || sum.Lessons[0].Error != "no server here" {
 		t.Errorf("got %+v; want sum.OK = false, sum.Lessons[0].Error = %q", sum.Lessons[0], "no server here")
 	}

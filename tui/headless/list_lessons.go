@@ -6,22 +6,22 @@ import (
 	"text/tabwriter"
 
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/tui/internal/jsonout"
 )
 
 // ListedLesson is a lesson as list --json prints it.
 type ListedLesson struct {
-	ID      string           `json:"id"`
-	Chapter string           `json:"chapter"`
-	Title   string           `json:"title"`
-	Summary string           `json:"summary"`
-	Nodes   int              `json:"nodes"`
-	Needs   []lab.Capability `json:"needs"`
-	Servers string           `json:"servers,omitempty"` // which servers the lesson is for, in words
-	After   []string         `json:"after"`
-	Items   []int            `json:"items"` // numbers of the claims that the lesson proves: see exercises.Item
-	Steps   []ListedStep     `json:"steps"`
+	ID      string               `json:"id"`
+	Chapter string               `json:"chapter"`
+	Title   string               `json:"title"`
+	Summary string               `json:"summary"`
+	Nodes   int                  `json:"nodes"`
+	Needs   []backend.Capability `json:"needs"`
+	Servers string               `json:"servers,omitempty"` // which servers the lesson is for, in words
+	After   []string             `json:"after"`
+	Items   []int                `json:"items"` // numbers of the claims that the lesson proves: see exercises.Item
+	Steps   []ListedStep         `json:"steps"`
 }
 
 // ListedStep is a step of a ListedLesson.
@@ -64,7 +64,7 @@ func listLessons(chapters []kit.Chapter, l kit.Lang) []ListedLesson {
 	for _, ch := range chapters {
 		for _, ex := range ch.Lessons {
 			e := ListedLesson{ID: ex.ID, Chapter: ch.ID, Title: ex.Title.In(l), Summary: ex.Summary.In(l), Nodes: len(ex.Topology().Nodes), Servers: ex.Servers().In(l),
-				Needs: append([]lab.Capability{}, ex.Needs...), After: append([]string{}, ex.After...), Items: append([]int{}, ex.Items...)}
+				Needs: append([]backend.Capability{}, ex.Needs...), After: append([]string{}, ex.After...), Items: append([]int{}, ex.Items...)}
 			for _, st := range ex.Steps {
 				s := ListedStep{Name: st.Name, Title: st.Title.In(l), Predict: st.Question != nil, Do: st.Solvable(), Checks: []string{}}
 				for _, c := range st.Checks {

@@ -10,6 +10,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/lab/view"
 	"redislab/tui/golden"
@@ -37,7 +38,7 @@ func TestTerminalShowsEachCheckAtOnce(t *testing.T) {
 		}}
 		sum := headless.Run(t.Context(), headless.Options{
 			Lessons: []kit.Exercise{lesson}, Mode: kit.Do, Lang: kit.En,
-			OpenBackend: func() (lab.Backend, error) { return inproc.Sim(), nil },
+			OpenBackend: func() (backend.Backend, error) { return inproc.Sim(), nil },
 			Terminal:    &headless.Terminal{Out: &out, Theme: golden.PlainTheme(), Width: func() int { return 60 }},
 		})
 		if !sum.OK || !strings.Contains(shownEarly, "node-2> REPLICAOF NO ONE\n    OK\n    ✓ promoted") {

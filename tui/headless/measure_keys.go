@@ -8,7 +8,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
-	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // LessonResult.Measures has each value under its label on the screen, and under a stable key that is the same in all
@@ -47,7 +47,7 @@ func (l *LessonResult) addLessonMeasures(ex kit.Exercise, measures []kit.Measure
 var keyWord = regexp.MustCompile(`[\pL\pN]+`)
 
 // addLoadMeasures adds the final figures of loads. They replace the playground's own, which are a moment older.
-func (l *LessonResult) addLoadMeasures(loads []lab.LoadStatus, lang kit.Lang) {
+func (l *LessonResult) addLoadMeasures(loads []view.LoadStatus, lang kit.Lang) {
 	for _, s := range loads {
 		l.addMeasures(play.Figures(s, lang), lang)
 		maps.Copy(l.Measures, play.FiguresForScripts(s))

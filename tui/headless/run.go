@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/say"
 	"redislab/lab/verdict"
 	"redislab/tui/ports"
@@ -30,12 +31,12 @@ type Options struct {
 	Backend         string // the backend's name, for the report
 	ServerVersion   string // the real server's name and release, for the report; "" for none
 	// OpenBackend returns a new backend, which the lesson then owns and closes.
-	OpenBackend func() (lab.Backend, error)
+	OpenBackend func() (backend.Backend, error)
 	// WrapRun runs f where the backend needs it, for example in a bubble of simulated time. nil means that f is called
 	// directly.
 	WrapRun func(f func()) error
 	// Repeat runs f in simulated time with a seeded backend. If it is set, scenarios use it instead of OpenBackend and WrapRun.
-	Repeat        func(seed uint64, f func(lab.Backend)) error
+	Repeat        func(seed uint64, f func(backend.Backend)) error
 	RunnerOptions []kit.Option
 	// OnReady is called with each lab that is ready, before its lesson begins. It may be nil.
 	OnReady   func(*lab.Lab)

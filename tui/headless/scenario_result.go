@@ -9,6 +9,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/say"
 	"redislab/lab/verdict"
 )
@@ -56,11 +57,11 @@ func (o *Options) addScenarios() map[int]*scenarioRun {
 // options returns the options for this run. s is nil for a lesson.
 func (s *scenarioRun) options(o Options) Options {
 	if s != nil && o.Repeat != nil {
-		var backend lab.Backend
-		o.OpenBackend = func() (lab.Backend, error) { return backend, nil }
+		var nodeBackend backend.Backend
+		o.OpenBackend = func() (backend.Backend, error) { return nodeBackend, nil }
 		o.WrapRun = func(f func()) error {
-			return o.Repeat(o.Seed+uint64(s.number), func(b lab.Backend) {
-				backend = b
+			return o.Repeat(o.Seed+uint64(s.number), func(b backend.Backend) {
+				nodeBackend = b
 				f()
 			})
 		}

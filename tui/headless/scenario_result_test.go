@@ -13,6 +13,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/lab/verdict"
 	"redislab/tui/headless"
@@ -32,7 +33,7 @@ func runScenario(t *testing.T, text string, changes ...func(*headless.Options)) 
 	var out bytes.Buffer
 	o := headless.Options{
 		Scenarios: []play.Script{{File: "a.txt", Topology: topology, Scenario: s}}, Mode: kit.Watch, Lang: kit.En, ResultOut: &out, Seed: 1,
-		Repeat: func(seed uint64, f func(lab.Backend)) error {
+		Repeat: func(seed uint64, f func(backend.Backend)) error {
 			inproc.Repeat(t, seed, func(_ *testing.T, b *inproc.Backend) { f(b) })
 			return nil
 		},
@@ -128,7 +129,7 @@ func TestExpectationsOfAStoppedScenarioFail(t *testing.T) {
 }
 
 func TestJUnitOfLessons(t *testing.T) {
-	sum, _ := runHeadless(t, headlessLesson("bad", true), headlessLesson("real", false, lab.CanRealRedis))
+	sum, _ := runHeadless(t, headlessLesson("bad", true), headlessLesson("real", false, backend.CanRealRedis))
 	wantJUnit(t, sum, "bad/set: k is v failure", "bad/rest: k is v skipped", "bad/rest: k is v skipped", "real/run skipped")
 }
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/charmbracelet/lipgloss"
 
-	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/say"
 	"redislab/tui/widget"
 )
@@ -20,7 +20,7 @@ type Terminal struct {
 	Theme *widget.Theme
 	Width func() int
 	// Describe returns where the nodes of a lab that has started run. It may be nil.
-	Describe func(context.Context, lab.Backend) []Detail
+	Describe func(context.Context, backend.Backend) []Detail
 
 	mu            sync.Mutex
 	progressWidth int // 0 if no line of progress is shown

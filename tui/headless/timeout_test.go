@@ -13,6 +13,7 @@ import (
 	"redislab/exercises/own"
 	"redislab/exercises/play"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/tui/headless"
 )
@@ -30,7 +31,7 @@ func scenarioLesson(t *testing.T, text string) kit.Exercise {
 // simulatedOptions returns the options for running lessons in simulated time.
 func simulatedOptions(t *testing.T, lessons ...kit.Exercise) headless.Options {
 	return headless.Options{
-		Lessons: lessons, Mode: kit.Do, Lang: kit.En, OpenBackend: func() (lab.Backend, error) { return inproc.Sim(), nil },
+		Lessons: lessons, Mode: kit.Do, Lang: kit.En, OpenBackend: func() (backend.Backend, error) { return inproc.Sim(), nil },
 		WrapRun: func(f func()) error {
 			inproc.Bubble(t, func(*testing.T) { f() })
 			return nil
@@ -122,7 +123,7 @@ func TestOverloadIsNamedAndChangesNoVerdict(t *testing.T) {
 		var text, junit bytes.Buffer
 		o := simulatedOptions(t)
 		o.Scenarios, o.ResultOut = []play.Script{{File: "s.txt", Topology: lab.Single(), Scenario: s}}, &text
-		o.OpenBackend = func() (lab.Backend, error) { return lateBackend{inproc.New(inproc.Apart(64 << 20))}, nil }
+		o.OpenBackend = func() (backend.Backend, error) { return lateBackend{inproc.New(inproc.Apart(64 << 20))}, nil }
 		sum := headless.Run(t.Context(), o)
 		if err := headless.PrintJUnit(&junit, sum, kit.En); err != nil {
 			t.Fatal(err)

@@ -17,6 +17,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/control"
 	"redislab/lab/say"
 	"redislab/lab/view"
@@ -64,7 +65,7 @@ type WatchedMaster struct {
 
 // StartTopology starts a topology and waits until it is ready. If that takes long, it tells progress what is missing.
 // It also says there what the start has done with the data in a kept folder.
-func StartTopology(ctx context.Context, progress io.Writer, t lab.Topology, b lab.Backend, lang kit.Lang, opts ...lab.Option) (*lab.Lab, error) {
+func StartTopology(ctx context.Context, progress io.Writer, t lab.Topology, b backend.Backend, lang kit.Lang, opts ...lab.Option) (*lab.Lab, error) {
 	var starting atomic.Pointer[lab.Lab]
 	status := func() string { return startStatus(starting.Load(), len(t.Nodes)).In(lang) }
 	stop := StartProgress(progress, status)
@@ -127,7 +128,7 @@ func StartError(ctx context.Context, err error) error {
 func startStatus(l *lab.Lab, nodes int) say.Text {
 	started := 0
 	if l != nil {
-		started = len(slices.DeleteFunc(l.Nodes(), func(n *lab.Node) bool { return n.State() != lab.StateUp }))
+		started = len(slices.DeleteFunc(l.Nodes(), func(n *lab.Node) bool { return n.State() != view.StateUp }))
 	}
 	parts := []say.Text{say.Textf("%d of %d nodes started", "已启动 %d/%d 个节点", started, nodes)}
 	if started == nodes {
@@ -167,7 +168,7 @@ func KeepRunning(ctx context.Context, w io.Writer, l *lab.Lab, lang kit.Lang) er
 }
 
 // cliCommand returns the command for the client that belongs to a backend's server: its name if PATH leads to it, otherwise its path.
-func cliCommand(b lab.Backend) string {
+func cliCommand(b backend.Backend) string {
 	tools, ok := b.(interface {
 		Tool(name string) (string, error)
 	})

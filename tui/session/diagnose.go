@@ -6,14 +6,14 @@ import (
 	"sync/atomic"
 
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/internal/diagnosis"
 )
 
 type sessionDiagnosis struct {
 	diagnoser diagnosis.Diagnoser
-	commands  atomic.Int64             // that have ended
-	view      atomic.Pointer[lab.View] // the latest one that Diagnose hasn't used
+	commands  atomic.Int64              // that have ended
+	view      atomic.Pointer[view.View] // the latest one that Diagnose hasn't used
 
 	mu      sync.Mutex
 	givenUp []kit.Cmd // since the last Diagnose

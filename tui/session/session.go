@@ -20,7 +20,10 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/clock"
 	"redislab/lab/secret"
+	"redislab/lab/view"
 	"redislab/node/resp"
 	"redislab/tui/internal/savedtest"
 	"redislab/tui/ports"
@@ -31,7 +34,7 @@ type Session struct {
 	*kit.Runner
 	BusyPorts []int // the lesson's ports that other programs use, so that its nodes got others; set by Start
 
-	backend   lab.Backend
+	backend   backend.Backend
 	reg       *Registry
 	closeOnce sync.Once
 	closeErr  error
@@ -57,7 +60,7 @@ type Registry struct {
 func NewRegistry() *Registry { return &Registry{sessions: map[*Session]bool{}} }
 
 // Open returns a session on a backend. The session owns the backend and closes it.
-func (r *Registry) Open(ex kit.Exercise, b lab.Backend, mode kit.Mode, l kit.Lang, opts ...kit.Option) *Session {
+func (r *Registry) Open(ex kit.Exercise, b backend.Backend, mode kit.Mode, l kit.Lang, opts ...kit.Option) *Session {
 	if ex.Free { // the learner may ask for the messages at any time
 		opts = append(slices.Clip(opts), kit.RecordMessages())
 	}
@@ -144,7 +147,7 @@ func (s *Session) Close() error {
 }
 
 // Capabilities returns what the backend can do.
-func (s *Session) Capabilities() lab.Capabilities { return s.backend.Capabilities() }
+func (s *Session) Capabilities() backend.Capabilities { return s.backend.Capabilities() }
 
 // Dial connects to a node like any client, so faults on client links affect the connection.
 func (s *Session) Dial(ctx context.Context, addr string) (net.Conn, error) {
@@ -155,19 +158,19 @@ func (s *Session) Dial(ctx context.Context, addr string) (net.Conn, error) {
 func (s *Session) TakenPorts() []int { return s.BusyPorts }
 
 // Events lists the events so far.
-func (s *Session) Events() []lab.Event { return s.Lab().Events() }
+func (s *Session) Events() []view.Event { return s.Lab().Events() }
 
 // Subscribe returns a channel of new events and a function that ends the subscription.
-func (s *Session) Subscribe() (<-chan lab.Event, func()) { return s.Lab().Subscribe() }
+func (s *Session) Subscribe() (<-chan view.Event, func()) { return s.Lab().Subscribe() }
 
 // RecordRedirect shows a redirection that the console received to the lab's views, and to the step's checks.
-func (s *Session) RecordRedirect(r lab.Redirect) {
+func (s *Session) RecordRedirect(r view.Redirect) {
 	s.Lab().Redirected(r)
 	s.Runner.RecordRedirect(r)
 }
 
 // Clock returns the lab's clock if it can be controlled.
-func (s *Session) Clock() (lab.ControlClock, bool) { return s.Lab().ControlClock() }
+func (s *Session) Clock() (clock.Control, bool) { return s.Lab().ControlClock() }
 
 // RunLabCommand runs a command for the lab.
 func (s *Session) RunLabCommand(ctx context.Context, line string) (string, error) {
@@ -267,14 +270,14 @@ func (s *Session) Probe(ctx context.Context, node string, commands ...[]string) 
 }
 
 // View returns the current view of the lab. A stopped node without a log has yet to be started, so it has no master.
-func (s *Session) View(ctx context.Context) lab.View {
+func (s *Session) View(ctx context.Context) view.View {
 	v := s.journal.Look(ctx, s.Lab())
 	s.diagnosis.view.Store(new(v))
 	v.Nodes = slices.Clone(v.Nodes)
 	for i := range v.Nodes {
 		n := &v.Nodes[i]
 		node := s.Lab().Node(n.ID)
-		if n.State != lab.StateStopped || node == nil || s.Exercise().Free {
+		if n.State != view.StateStopped || node == nil || s.Exercise().Free {
 			continue
 		}
 		if _, err := os.Stat(node.LogFile()); errors.Is(err, os.ErrNotExist) {

@@ -14,13 +14,15 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/lab/proc"
+	"redislab/lab/view"
 	"redislab/node/testset"
 	"redislab/tui/session"
 )
 
-func lessonOn(topology lab.Topology, needs ...lab.Capability) kit.Exercise {
+func lessonOn(topology lab.Topology, needs ...backend.Capability) kit.Exercise {
 	return kit.Exercise{ID: "test/lesson", Topology: func() lab.Topology { return topology }, Needs: needs, Steps: []kit.Step{{Name: "one"}}}
 }
 
@@ -126,7 +128,7 @@ func TestCloseWhileStarting(t *testing.T) {
 
 func TestSkippedLessonLeavesNothing(t *testing.T) {
 	reg := session.NewRegistry()
-	s := openSession(t, reg, lessonOn(lab.Single(), lab.CanSim))
+	s := openSession(t, reg, lessonOn(lab.Single(), backend.CanSim))
 	err := s.Start(context.Background())
 	if err == nil || !strings.Contains(err.Error(), "needs [sim]") {
 		t.Errorf("start: %v; want an error containing %q", err, "needs [sim]")
@@ -146,7 +148,7 @@ func TestSaveOnClose(t *testing.T) {
 		t.Fatal(err)
 	}
 	full := errors.New("full")
-	var states []lab.NodeState
+	var states []view.NodeState
 	s.SaveOnClose(func() error {
 		states = append(states, s.Lab().Nodes()[0].State())
 		return full
@@ -156,7 +158,7 @@ func TestSaveOnClose(t *testing.T) {
 			t.Errorf("error = %v, want %v", err, full)
 		}
 	}
-	if !slices.Equal(states, []lab.NodeState{lab.StateUp}) {
+	if !slices.Equal(states, []view.NodeState{view.StateUp}) {
 		t.Errorf("states at the saves = %v, want one save while the node is up", states)
 	}
 	if s.SaveOnClose(nil) {

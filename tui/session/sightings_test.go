@@ -11,6 +11,7 @@ import (
 	"redislab/exercises/documents"
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/testset"
 	"redislab/tui/session"
 )
@@ -38,7 +39,7 @@ func TestChecksSeeTheLearnersKeys(t *testing.T) {
 	if err := own.Get(ctx, "hello").Err(); !redis.HasErrorPrefix(err, "MOVED") {
 		t.Fatalf("GET hello = %v, want MOVED", err)
 	}
-	s.RecordRedirect(lab.Redirect{From: replica.ID(), Slot: lab.SlotOf("hello")}) // as the console does
+	s.RecordRedirect(view.Redirect{From: replica.ID(), Slot: view.SlotOf("hello")}) // as the console does
 	if got := s.Glance(ctx)[0]; got.OK || !strings.Contains(got.Seen, "mykey1 is in slot") {
 		t.Errorf("after MOVED for other keys: holds = %t, saw %q", got.OK, got.Seen)
 	}

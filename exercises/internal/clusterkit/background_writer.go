@@ -12,6 +12,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/event"
 )
 
@@ -55,7 +56,7 @@ func StartRedirectedWriter(ctx context.Context, r *kit.Run) error {
 func ProgramKey(slot int) string {
 	for i := 1; ; i++ {
 		key := "orders:" + strconv.Itoa(i)
-		if lab.SlotOf(key) == slot {
+		if view.SlotOf(key) == slot {
 			return key
 		}
 	}
@@ -145,7 +146,7 @@ const SlotNotServedReply = "CLUSTERDOWN Hash slot not served"
 //
 // The new master has told all nodes before the old one gives up. A node that hears nothing from it for the node timeout considers it
 // failed, so no moment lasts that long. At any other time, the slot really has no master.
-func IsHandoverGap(events []lab.Event, o lab.Outage, timeout time.Duration) bool {
+func IsHandoverGap(events []view.Event, o view.Outage, timeout time.Duration) bool {
 	if !strings.Contains(o.First, SlotNotServedReply) || o.To.IsZero() {
 		return false
 	}
@@ -156,7 +157,7 @@ func IsHandoverGap(events []lab.Event, o lab.Outage, timeout time.Duration) bool
 }
 
 // handoverTimes returns when a master of the shard began to follow the node that had replaced it.
-func handoverTimes(events []lab.Event, shard string) (at []time.Time) {
+func handoverTimes(events []view.Event, shard string) (at []time.Time) {
 	master := shard
 	for _, e := range events {
 		if e.Kind == event.ClusterFollow && e.Node == master {
@@ -167,7 +168,7 @@ func handoverTimes(events []lab.Event, shard string) (at []time.Time) {
 }
 
 // WriterOutages returns what the program has experienced so far, and how often its writes failed for a while. It omits handover gaps.
-func WriterOutages(r *kit.Run) (seen lab.Seen, found []lab.Outage, err error) {
+func WriterOutages(r *kit.Run) (seen lab.Seen, found []view.Outage, err error) {
 	program, err := expect.Program.Get(r)
 	if err != nil {
 		return seen, nil, err
@@ -175,7 +176,7 @@ func WriterOutages(r *kit.Run) (seen lab.Seen, found []lab.Outage, err error) {
 	seen = program.Seen()
 	r.CiteSource(kit.FromProgram)
 	events, timeout := r.Lab.Events(), NodeTimeoutVal.Or(r, 0)
-	found = slices.DeleteFunc(slices.Clone(seen.Outages[IgnoredOutageCountVal.Or(r, 0):]), func(o lab.Outage) bool { return IsHandoverGap(events, o, timeout) })
+	found = slices.DeleteFunc(slices.Clone(seen.Outages[IgnoredOutageCountVal.Or(r, 0):]), func(o view.Outage) bool { return IsHandoverGap(events, o, timeout) })
 	return seen, found, nil
 }
 
@@ -198,7 +199,7 @@ func NoFailedWrites(settle time.Duration) kit.Check {
 	c.Lost = func(r *kit.Run) bool {
 		_, found, err := WriterOutages(r)
 		now, timeout := r.Lab.Clock().Now(), NodeTimeoutVal.Or(r, 0)
-		return err == nil && slices.ContainsFunc(found, func(o lab.Outage) bool {
+		return err == nil && slices.ContainsFunc(found, func(o view.Outage) bool {
 			// The moment between two owners may still go on, and real nodes may report the failover late.
 			return !strings.Contains(o.First, SlotNotServedReply) || now.Sub(o.From) > timeout
 		})

@@ -11,8 +11,8 @@ import (
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/view"
 )
 
 // While a node does not know who has the slots of node-1, writes fail there. That is only forgiven during a failover of node-1.
@@ -21,7 +21,7 @@ func TestSlotsWithoutMaster(t *testing.T) {
 	unheard := func(node string, do kit.Cmd) expect.Action {
 		return expect.Sequence(
 			func(_ context.Context, r *kit.Run) error {
-				err := r.Lab.Cut(node, "node-2", lab.BusLink)
+				err := r.Lab.Cut(node, "node-2", view.BusLink)
 				synctest.Wait() // or a packet from just before the cut could give node-2 the slots back
 				return err
 			},
@@ -66,7 +66,7 @@ func awaitOutage(over bool) expect.Action {
 	return func(ctx context.Context, r *kit.Run) error {
 		return r.Until(ctx, clusterkit.ElectionTimeout, "an outage", func(context.Context) error {
 			program, err := expect.Program.Get(r)
-			if err == nil && !slices.ContainsFunc(program.Seen().Outages, func(o lab.Outage) bool { return o.To.IsZero() != over }) {
+			if err == nil && !slices.ContainsFunc(program.Seen().Outages, func(o view.Outage) bool { return o.To.IsZero() != over }) {
 				err = errors.New("no such outage yet")
 			}
 			return err
@@ -83,7 +83,7 @@ func runRedirectedWriterStep(t *testing.T, solve expect.Action) (run *kit.Run, e
 		client := seen.Client(r.Lab.MustNode("node-2"))
 		r.Background(func(ctx context.Context) {
 			for r.Sleep(ctx, 20*time.Millisecond) == nil {
-				client.Set(ctx, lab.KeyIn(clusterkit.FirstSlot1), "x", 0)
+				client.Set(ctx, view.KeyIn(clusterkit.FirstSlot1), "x", 0)
 			}
 		})
 		return nil
@@ -94,16 +94,16 @@ func runRedirectedWriterStep(t *testing.T, solve expect.Action) (run *kit.Run, e
 }
 
 // wantOutageCounted changes an outage of the moment between two owners, so that something else must have caused it. None of these may be forgiven.
-func wantOutageCounted(t *testing.T, events []lab.Event, moment lab.Outage, timeout time.Duration) {
+func wantOutageCounted(t *testing.T, events []view.Event, moment view.Outage, timeout time.Duration) {
 	t.Helper()
-	for name, change := range map[string]func(*lab.Outage){
-		"it began before the failover":         func(o *lab.Outage) { o.From = o.From.Add(-timeout) },
-		"it was over before the failover":      func(o *lab.Outage) { o.From, o.To = o.From.Add(-timeout), o.To.Add(-timeout) },
-		"it lasts longer than the timeout":     func(o *lab.Outage) { o.To = o.To.Add(timeout) },
-		"it came long after the failover":      func(o *lab.Outage) { o.From, o.To = o.From.Add(timeout), o.To.Add(timeout) },
-		"it still lasts":                       func(o *lab.Outage) { o.To = time.Time{} },
-		"the slots are those of another shard": func(o *lab.Outage) { o.Shard = "node-3" },
-		"it began with another error":          func(o *lab.Outage) { o.First = "CLUSTERDOWN The cluster is down" },
+	for name, change := range map[string]func(*view.Outage){
+		"it began before the failover":         func(o *view.Outage) { o.From = o.From.Add(-timeout) },
+		"it was over before the failover":      func(o *view.Outage) { o.From, o.To = o.From.Add(-timeout), o.To.Add(-timeout) },
+		"it lasts longer than the timeout":     func(o *view.Outage) { o.To = o.To.Add(timeout) },
+		"it came long after the failover":      func(o *view.Outage) { o.From, o.To = o.From.Add(timeout), o.To.Add(timeout) },
+		"it still lasts":                       func(o *view.Outage) { o.To = time.Time{} },
+		"the slots are those of another shard": func(o *view.Outage) { o.Shard = "node-3" },
+		"it began with another error":          func(o *view.Outage) { o.First = "CLUSTERDOWN The cluster is down" },
 	} {
 		other := moment
 		change(&other)

@@ -12,6 +12,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/event"
 )
 
@@ -40,7 +41,7 @@ func OnlyTheseVoted(dead string, others []string) kit.Check {
 func FailoverVoters(r *kit.Run, master string) (voters []string, err error) {
 	f, err := LatestFailover(r, master)
 	for _, s := range f.Stages {
-		if s.Name == lab.StageVote {
+		if s.Name == view.StageVote {
 			voters = append(voters, s.Node)
 		}
 	}
@@ -57,7 +58,7 @@ func DisableFailover(node string) func(context.Context, *kit.Run) error {
 func AnswerWhoIsElected(ctx context.Context, r *kit.Run) (string, error) {
 	elected := map[string]bool{}
 	for _, n := range r.View(ctx).Nodes { // don't use events here: the lab may read the log of a real server a moment later
-		if n.Role == lab.Master && r.Lab.MustNode(n.ID).Spec().Role() == lab.Replica {
+		if n.Role == view.Master && r.Lab.MustNode(n.ID).Spec().Role() == view.Replica {
 			elected[n.ID] = true
 		}
 	}
@@ -69,7 +70,7 @@ func AnswerWhoIsElected(ctx context.Context, r *kit.Run) (string, error) {
 }
 
 // EventsOfKind returns the events of a kind, oldest first. If node is not "", they are the events about that node, whichever node reported them.
-func EventsOfKind(r *kit.Run, kind, node string) (list []lab.Event) {
+func EventsOfKind(r *kit.Run, kind, node string) (list []view.Event) {
 	for _, e := range r.Events() {
 		if e.Kind == kind && (node == "" || node == cmp.Or(e.Fields["node"], e.Node)) {
 			list = append(list, e)
@@ -79,8 +80,8 @@ func EventsOfKind(r *kit.Run, kind, node string) (list []lab.Event) {
 }
 
 // LatestFailover returns the latest failover of a master, according to the events.
-func LatestFailover(r *kit.Run, master string) (found lab.Failover, err error) {
-	for _, f := range lab.Elections(r.Events()) {
+func LatestFailover(r *kit.Run, master string) (found view.Failover, err error) {
+	for _, f := range view.Elections(r.Events()) {
 		if f.Master == master {
 			found = f
 		}
@@ -115,7 +116,7 @@ func SlotTakenOver(slot int, by string) kit.Check {
 // away by killing it or cutting the network.
 func NobodyElected(master string) kit.Check {
 	probe := func(r *kit.Run) (broken time.Time, elected string) {
-		for _, e := range expect.Events(r, func(lab.Event) bool { return true }) {
+		for _, e := range expect.Events(r, func(view.Event) bool { return true }) {
 			switch {
 			case e.Kind == lab.EventKilled && e.Node == master, e.Kind == lab.EventFault:
 				broken = e.At

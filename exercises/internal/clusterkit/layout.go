@@ -7,16 +7,16 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
 	"redislab/lab/say"
+	"redislab/lab/view"
 )
 
 // Layout is who belongs to a learner's cluster now, and as what. Its lists are in the lab's order.
 type Layout struct {
 	Members []string // the nodes that the cluster knows, also those that are down
 
-	running lab.View // the members that answer
-	owners  []lab.Owned
+	running view.View // the members that answer
+	owners  []view.Owned
 }
 
 // ReadLayout asks all running nodes.
@@ -117,7 +117,7 @@ func (l Layout) OpenSlots() (slots []int) {
 
 // HasOpen reports whether a node is importing or migrating a slot.
 func (l Layout) HasOpen(node string, slot int) bool {
-	isSlot := func(open lab.OpenSlot) bool { return open.Slot == slot }
+	isSlot := func(open view.OpenSlot) bool { return open.Slot == slot }
 	return l.Runs(node) && slices.ContainsFunc(l.running.Node(node).Cluster.Open, isSlot)
 }
 

@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/wire"
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/resp"
 )
 
@@ -55,7 +56,7 @@ func (m Monitor) follow(ctx context.Context, r *kit.Run, n *lab.Node, conn *wire
 		if r.Sleep(ctx, retryInterval) != nil {
 			return
 		}
-		if n.State() == lab.StateUp {
+		if n.State() == view.StateUp {
 			m.reportMiss(n)
 		}
 		conn = m.connect(ctx, r, n)
@@ -70,7 +71,7 @@ func (m Monitor) reportMiss(n *lab.Node) {
 
 // connect returns nil if the node doesn't answer, or refuses MONITOR.
 func (m Monitor) connect(ctx context.Context, r *kit.Run, n *lab.Node) *wire.Conn {
-	if n.State() != lab.StateUp || r.Lab.IsSilent(lab.ClientEnd, n.Addr()) {
+	if n.State() != view.StateUp || r.Lab.IsSilent(lab.ClientEnd, n.Addr()) {
 		return nil
 	}
 	// Run.Wire would enter the trace of whichever check is running.

@@ -9,7 +9,7 @@ import (
 	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // Rule is a kit.Need that is given the layout.
@@ -205,17 +205,17 @@ func canBeReplaced(master string) Rule {
 			return noReplica(master).RepairedBy(restart).Lasting(CommandTime / 2)
 		}
 		reasons := r.Lab.WhyNoElection(master)
-		var blocker lab.Reason
+		var blocker view.Reason
 		for _, id := range replicas {
-			i := slices.IndexFunc(reasons[id], func(why lab.Reason) bool {
-				return why.Rule == lab.RuleOldData || why.Rule == lab.RuleNoReplica
+			i := slices.IndexFunc(reasons[id], func(why view.Reason) bool {
+				return why.Rule == view.RuleOldData || why.Rule == view.RuleNoReplica
 			})
 			if i < 0 {
 				return nil
 			}
 			blocker = reasons[id][i]
 		}
-		if blocker.Rule == lab.RuleOldData { // its own text has an age, which changes at every look
+		if blocker.Rule == view.RuleOldData { // its own text has an age, which changes at every look
 			return kit.Unmetf("nobody can replace %s: its replica has restarted, or has been without it for too long",
 				"没有节点能接替 %s：它的从节点重启过，或与它断开得太久", master).RepairedBy(restart)
 		}
@@ -246,7 +246,7 @@ func HasKey(key, value string) Rule {
 		if slices.ContainsFunc(l.Masters(), isDown) { // then no master serves
 			return nil
 		}
-		owner := l.Owner(lab.SlotOf(key))
+		owner := l.Owner(view.SlotOf(key))
 		count, err := expect.Ask(ctx, r, owner, "EXISTS", key)
 		if err != nil || count != "0" {
 			return err
@@ -258,13 +258,13 @@ func HasKey(key, value string) Rule {
 // Stored expects a key to have a value on its present master. It sends MGET, so that other checks can count the
 // learner's GET.
 func Stored(key string) kit.Check {
-	return AboutOwner(lab.SlotOf(key), "the master of "+key+" has that key", key+" 的主节点上有这个键",
+	return AboutOwner(view.SlotOf(key), "the master of "+key+" has that key", key+" 的主节点上有这个键",
 		func(ctx context.Context, r *kit.Run, owner string) (string, error) {
 			values, err := expect.Ask(ctx, r, owner, "MGET", key)
 			if err == nil && values == "[<nil>]" {
 				return "", r.Errorf("%s has no value for %s", "%s 上没有 %s 的值", owner, key)
 			}
-			r.Cite(ctx, "", r.Say("the master of its slot, %d", "它是槽 %d 的主节点", lab.SlotOf(key)))
+			r.Cite(ctx, "", r.Say("the master of its slot, %d", "它是槽 %d 的主节点", view.SlotOf(key)))
 			return values, err
 		}).In(expect.GossipWithin)
 }
@@ -278,7 +278,7 @@ func KeyOn(node, key string) kit.Check {
 		if err != nil {
 			return "", err
 		}
-		keys, err := n.Client().ClusterGetKeysInSlot(ctx, lab.SlotOf(key), maxKeys).Result()
+		keys, err := n.Client().ClusterGetKeysInSlot(ctx, view.SlotOf(key), maxKeys).Result()
 		if err != nil {
 			return "", err
 		}

@@ -13,6 +13,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // SendHidden sends commands to a node without showing them to the learner.
@@ -29,7 +30,7 @@ func SendHidden(ctx context.Context, r *kit.Run, node string, lines ...string) e
 func OtherRunningNodes(r *kit.Run, except string) []string {
 	var ids []string
 	for _, n := range r.Lab.Nodes() {
-		if n.State() == lab.StateUp && n.ID() != except {
+		if n.State() == view.StateUp && n.ID() != except {
 			ids = append(ids, n.ID())
 		}
 	}
@@ -49,7 +50,7 @@ func FormatByNode[N int | int64](byNode map[string]N) string {
 // VerifySlot returns the slot that node-1 gives for a key, and an error if it is not the CRC16 of text.
 func VerifySlot(ctx context.Context, r *kit.Run, key, text string) (string, error) {
 	got, err := expect.Ask(ctx, r, node1, "CLUSTER", "KEYSLOT", key)
-	want := int(CRC16(text)) % lab.SlotCount
+	want := int(CRC16(text)) % view.SlotCount
 	if err == nil && got != strconv.Itoa(want) {
 		err = r.Errorf("computed: %d", "计算得 %d", want)
 	}
@@ -97,7 +98,7 @@ func KnownToOthers(node string, known bool) kit.Check {
 		}
 		seen := strings.Join(who, ", ")
 		switch {
-		case !slices.ContainsFunc(v.Nodes, func(n lab.NodeView) bool { return n.ID != node }):
+		case !slices.ContainsFunc(v.Nodes, func(n view.NodeView) bool { return n.ID != node }):
 			return "", r.Errorf("no other node runs", "没有其他节点在运行")
 		case known && len(who) < 6:
 			return seen, r.Errorf("only %s %s", "只有 %s 个节点认识 %s", kit.Count(len(who), "node knows", "nodes know"), node)

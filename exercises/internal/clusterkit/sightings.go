@@ -9,6 +9,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // Sighting is a check of a command that leaves no trace in the data. Where the lab can't see the command's key, the
@@ -139,7 +140,7 @@ func (l *readLog) find(node string) (found keyRead, isBlind bool) {
 // MovedReply expects a node to answer a command for a key's slot with MOVED during the step. The lab sees the slot only
 // in replies to the learner's lines, not in those to their own clients.
 func MovedReply(roleName, node, key string) Sighting {
-	slot := lab.SlotOf(key)
+	slot := view.SlotOf(key)
 	role := sightingRole(roleName, fmt.Sprint("MOVED ", slot))
 	refused, before := expect.Refused(node, "MOVED"), kit.Key[int64]("base of "+roleName)
 	name := kit.Textf("%s has refused your command with %s", "%s 用 %s 拒绝了你的命令", node, role.String())
@@ -155,8 +156,8 @@ func MovedReply(roleName, node, key string) Sighting {
 		if err != nil {
 			return seen, err
 		}
-		replies := slices.DeleteFunc(r.Redirects(), func(reply lab.Redirect) bool { return reply.Ask })
-		if slices.ContainsFunc(replies, func(reply lab.Redirect) bool { return reply.Slot == slot }) {
+		replies := slices.DeleteFunc(r.Redirects(), func(reply view.Redirect) bool { return reply.Ask })
+		if slices.ContainsFunc(replies, func(reply view.Redirect) bool { return reply.Slot == slot }) {
 			setSighting(r, role, role.Default)
 			return seen, nil
 		}

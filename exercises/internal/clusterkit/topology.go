@@ -15,6 +15,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 const node1, node2, node3, node7 = "node-1", "node-2", "node-3", "node-7"
@@ -65,25 +66,25 @@ const LongElectionTimeout = 2 * time.Minute
 // SixNodes returns the cluster of the source documents. The masters are node-1 (slots 0 to 5460), node-2 (5461 to 10922) and
 // node-3 (10923 to 16383). Their replicas are node-5, node-6 and node-4, in that order.
 func SixNodes() lab.Topology {
-	return lab.Cluster(3, 1, lab.Directive{Name: NodeTimeoutDirective, Value: DefaultNodeTimeoutMs}).WithPorts(FirstPort)
+	return lab.Cluster(3, 1, backend.Directive{Name: NodeTimeoutDirective, Value: DefaultNodeTimeoutMs}).WithPorts(FirstPort)
 }
 
 // SixNodesPlusReplica returns SixNodes with node-7 as a second replica of node-1.
 func SixNodesPlusReplica() lab.Topology {
 	t := SixNodes()
-	t.Nodes = append(t.Nodes, lab.NodeSpec{ID: node7, Cluster: true, Follows: node1})
+	t.Nodes = append(t.Nodes, backend.NodeSpec{ID: node7, Cluster: true, Follows: node1})
 	return t.WithPorts(FirstPort)
 }
 
 // WithShortTimeout returns the topology with a short node timeout.
 func WithShortTimeout(t lab.Topology) lab.Topology {
-	return t.With(lab.Directive{Name: NodeTimeoutDirective, Value: ShortNodeTimeoutMs}) // the last directive wins
+	return t.With(backend.Directive{Name: NodeTimeoutDirective, Value: ShortNodeTimeoutMs}) // the last directive wins
 }
 
 // WithRestartTimeout returns the topology with a node timeout that is short, but longer than a learner needs to restart or resume a node by hand.
 // Where the lab types, it pauses before each line so that people can follow.
 func WithRestartTimeout(t lab.Topology) lab.Topology {
-	return t.With(lab.Directive{Name: NodeTimeoutDirective, Value: "6000"})
+	return t.With(backend.Directive{Name: NodeTimeoutDirective, Value: "6000"})
 }
 
 // WithLessonDefaults fills in what lessons on SixNodes have in common. Every check gets at least the time that nodes need to spread a change
@@ -122,7 +123,7 @@ func LessonWithoutFailures(ex kit.Exercise) kit.Exercise {
 func StartUnjoined(ids ...string) func(context.Context, *kit.Run) error {
 	return func(ctx context.Context, r *kit.Run) error {
 		for _, id := range ids {
-			spec := lab.NodeSpec{ID: id, Cluster: true, Alone: true, Directives: r.Lab.Topology().Nodes[0].Directives}
+			spec := backend.NodeSpec{ID: id, Cluster: true, Alone: true, Directives: r.Lab.Topology().Nodes[0].Directives}
 			if nodes := r.Lab.Topology().Nodes; nodes[len(nodes)-1].Port != 0 {
 				spec.Port = nodes[len(nodes)-1].Port + 1
 			}

@@ -11,6 +11,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/config/confline"
 	"redislab/node/files"
 )
@@ -60,7 +61,7 @@ func unstart(nodes []string, config func(*lab.Node) (string, error)) expect.Acti
 	return func(ctx context.Context, r *kit.Run) error {
 		for _, id := range slices.Backward(nodes) { // a master that stops waits for its replicas
 			n := r.Lab.MustNode(id)
-			if n.State() == lab.StateUp || n.State() == lab.StatePaused {
+			if n.State() == view.StateUp || n.State() == view.StatePaused {
 				if err := n.Stop(ctx); err != nil {
 					return err
 				}

@@ -12,6 +12,7 @@ import (
 	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/config/confline"
 	"redislab/node/resp"
 )
@@ -39,7 +40,7 @@ func NeedLogins(ctx context.Context, r *kit.Run) error {
 	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
 	running := slices.DeleteFunc(r.Lab.Nodes(), func(n *lab.Node) bool {
-		return n.State() != lab.StateUp || n.Spec().Password() != ""
+		return n.State() != view.StateUp || n.Spec().Password() != ""
 	})
 	for _, n := range running {
 		if isLocked(ctx, n) {
@@ -101,7 +102,7 @@ func needAcceptedLogin(ctx context.Context, r *kit.Run, n *lab.Node, peers []*la
 	}
 	own := r.Lab.View(ctx).Node(n.ID())
 	for _, peer := range peers {
-		mayBeItsMaster := own.Role == lab.Master || own.MasterID == peer.ID()
+		mayBeItsMaster := own.Role == view.Master || own.MasterID == peer.ID()
 		if peer == n || !mayBeItsMaster {
 			continue
 		}

@@ -12,6 +12,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/version"
 )
 
@@ -127,7 +128,7 @@ func ReadBytesSent(ctx context.Context, r *kit.Run) (s BytesSent, err error) {
 	s.total, err = expect.Number(ctx, r, node1, "stats", "total_net_repl_output_bytes")
 	s.byClient = map[string]int64{}
 	for _, n := range r.Lab.Nodes() {
-		if err == nil && r.Version().Behaves(version.Redis80) && n.State() == lab.StateUp {
+		if err == nil && r.Version().Behaves(version.Redis80) && n.State() == view.StateUp {
 			s.byClient[n.ID()], err = bytesReceivedFromNode1(ctx, r, n)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/netfault/rule"
+	"redislab/lab/view"
 )
 
 // WaitForSync returns a line for pitfalls: it gives a replica the time to copy its master.
@@ -73,11 +74,11 @@ const ProbeKey = "beat"
 
 // CutOf matches the event of a cut that blocks replication between two nodes, in either direction.
 func CutOf(a, b string) expect.Match {
-	return func(e lab.Event) bool {
+	return func(e view.Event) bool {
 		f, err := rule.ParseRule(e.Text)
 		if e.Kind != lab.EventFault || err != nil || f.Kind != rule.Cut {
 			return false
 		}
-		return f.Touches(a, b, lab.ReplicationLink) || f.Touches(b, a, lab.ReplicationLink)
+		return f.Touches(a, b, view.ReplicationLink) || f.Touches(b, a, view.ReplicationLink)
 	}
 }

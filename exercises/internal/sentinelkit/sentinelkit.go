@@ -13,6 +13,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/resp"
 )
 
@@ -58,9 +59,9 @@ func SeesMasterDown(sentinel string) kit.Check {
 }
 
 // Peers returns the nodes that a sentinel lists in its reply to SENTINEL REPLICAS or SENTINEL SENTINELS.
-func Peers(ctx context.Context, r *kit.Run, sentinel, subcommand string) ([]lab.SeenNode, error) {
+func Peers(ctx context.Context, r *kit.Run, sentinel, subcommand string) ([]view.SeenNode, error) {
 	list, err := expect.AskSentinel(ctx, r, sentinel, "SENTINEL", subcommand, lab.MyMaster)
-	var w lab.WatchView
+	var w view.WatchView
 	w.ReadPeers(list, resp.Value{}) // a sentinel has the fields of a replica that are needed here
 	for i, n := range w.Replicas {
 		if id := expect.NodeAt(r, n.Addr); id != n.Addr {
@@ -72,7 +73,7 @@ func Peers(ctx context.Context, r *kit.Run, sentinel, subcommand string) ([]lab.
 
 // BothReplicas expects a sentinel to know exactly two replicas, for which ok is true. The texts say what the sentinel
 // then does.
-func BothReplicas(sentinel, en, zh string, ok func(lab.SeenNode) bool) kit.Check {
+func BothReplicas(sentinel, en, zh string, ok func(view.SeenNode) bool) kit.Check {
 	return expect.That(sentinel+" "+en, sentinel+" "+zh, func(ctx context.Context, r *kit.Run) (string, error) {
 		replicas, err := Peers(ctx, r, sentinel, "REPLICAS")
 		if err != nil {
@@ -96,5 +97,5 @@ func BothReplicas(sentinel, en, zh string, ok func(lab.SeenNode) bool) kit.Check
 // ReachesBothReplicas expects a sentinel to know exactly two replicas, and to be connected to them.
 func ReachesBothReplicas(sentinel string) kit.Check {
 	return BothReplicas(sentinel, "reaches both replicas, and knows no others", "能连上两个从节点，且不认识别的从节点",
-		func(n lab.SeenNode) bool { return n.NodeID != "" && slices.Equal(n.Flags, []string{"slave"}) })
+		func(n view.SeenNode) bool { return n.NodeID != "" && slices.Equal(n.Flags, []string{"slave"}) })
 }

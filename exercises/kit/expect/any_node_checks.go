@@ -7,6 +7,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // RefusedByAny is like [Refused] for whichever node the learner chooses.
@@ -28,7 +29,7 @@ func CalledOnAny(command string) kit.Check {
 // risesOnAny expects a counter of INFO to rise on one of the running nodes with data.
 func risesOnAny(name kit.Text, field, unit string, read func(context.Context, *lab.Node) (int64, error)) kit.Check {
 	base := kit.Key[map[string]int64]("base:" + name.En)
-	isAsked := func(n *lab.Node) bool { return n.State() == lab.StateUp && !n.Spec().Sentinel }
+	isAsked := func(n *lab.Node) bool { return n.State() == view.StateUp && !n.Spec().Sentinel }
 	c := That(name.En, name.Zh, func(ctx context.Context, r *kit.Run) (string, error) {
 		for _, n := range r.Lab.Nodes() {
 			if !isAsked(n) {

@@ -10,6 +10,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // CiteSlotOwner cites CLUSTER SLOTS as proof that owner has a slot. It cites each node that clients can reach and that
@@ -45,12 +46,12 @@ func citeNamedNode(ctx context.Context, r *kit.Run, args []string) {
 
 // isReachable reports whether a client would get a reply from the node.
 func isReachable(r *kit.Run, n *lab.Node) bool {
-	return n.State() == lab.StateUp && !r.Lab.IsSilent(lab.ClientEnd, n.Addr())
+	return n.State() == view.StateUp && !r.Lab.IsSilent(lab.ClientEnd, n.Addr())
 }
 
 // CiteMember cites the address, flags and slots in a line of CLUSTER NODES, and says whom the line is about. The
 // latest call to the observer must be that command.
-func CiteMember(ctx context.Context, r *kit.Run, observer string, m *lab.Member) {
+func CiteMember(ctx context.Context, r *kit.Run, observer string, m *view.Member) {
 	words := []string{m.Addr, strings.Join(m.Flags, ",")}
 	for _, s := range m.Slots {
 		words = append(words, s.String())

@@ -47,7 +47,7 @@ func ClusterInfo(node, field, want string) kit.Check {
 }
 
 // Member returns what one node says about another in CLUSTER NODES.
-func Member(ctx context.Context, r *kit.Run, observer, about string) (*lab.Member, error) {
+func Member(ctx context.Context, r *kit.Run, observer, about string) (*view.Member, error) {
 	n, err := r.Node(observer)
 	if err != nil {
 		return nil, err
@@ -64,7 +64,7 @@ func Member(ctx context.Context, r *kit.Run, observer, about string) (*lab.Membe
 }
 
 // clusterNodes returns a node's reply to CLUSTER NODES. If no client can reach the node, it returns what the node last told the lab.
-func clusterNodes(ctx context.Context, r *kit.Run, n *lab.Node) (*lab.ClusterView, error) {
+func clusterNodes(ctx context.Context, r *kit.Run, n *lab.Node) (*view.ClusterView, error) {
 	if !isReachable(r, n) {
 		return r.View(ctx).Node(n.ID()).Cluster, nil
 	}
@@ -85,38 +85,38 @@ func clusterNodes(ctx context.Context, r *kit.Run, n *lab.Node) (*lab.ClusterVie
 }
 
 // ClusterNodes asks every running node of the cluster for CLUSTER NODES. The View has only these nodes, with their roles and their members.
-func ClusterNodes(ctx context.Context, r *kit.Run) (all lab.View, err error) {
+func ClusterNodes(ctx context.Context, r *kit.Run) (all view.View, err error) {
 	for _, n := range r.Lab.Nodes() {
-		if n.State() != lab.StateUp || n.Spec().Sentinel {
+		if n.State() != view.StateUp || n.Spec().Sentinel {
 			continue
 		}
 		v, err := clusterNodes(ctx, r, n)
 		if err != nil && !redis.HasErrorPrefix(err, "This instance has cluster support disabled") {
-			return lab.View{}, err
+			return view.View{}, err
 		}
 		if me := v.Me(); me != nil {
-			all.Nodes = append(all.Nodes, lab.NodeView{ID: n.ID(), Addr: n.Addr(), State: lab.StateUp, Role: me.Role, MasterID: me.MasterID, Cluster: v})
+			all.Nodes = append(all.Nodes, view.NodeView{ID: n.ID(), Addr: n.Addr(), State: view.StateUp, Role: me.Role, MasterID: me.MasterID, Cluster: v})
 		}
 	}
 	return all, nil
 }
 
 // SlotOwner returns the master of a slot according to most of the running nodes, and how many of them say so.
-func SlotOwner(ctx context.Context, r *kit.Run, slot int) (lab.Owned, error) {
+func SlotOwner(ctx context.Context, r *kit.Run, slot int) (view.Owned, error) {
 	v, err := ClusterNodes(ctx, r)
 	if err != nil {
-		return lab.Owned{}, err
+		return view.Owned{}, err
 	}
 	for _, o := range v.SlotMap() {
 		if o.First <= slot && slot <= o.Last {
 			return o, nil
 		}
 	}
-	return lab.Owned{}, r.Errorf("no node answers", "没有节点响应")
+	return view.Owned{}, r.Errorf("no node answers", "没有节点响应")
 }
 
 // Considers expects a node to see another in this state: lab.HealthPFail is "fail?" in CLUSTER NODES.
-func Considers(observer, about string, want lab.Health) kit.Check {
+func Considers(observer, about string, want view.Health) kit.Check {
 	return That(fmt.Sprintf("%s considers %s %s", observer, about, want),
 		fmt.Sprintf("%s 认为 %s 的状态是 %s", observer, about, want),
 		func(ctx context.Context, r *kit.Run) (string, error) {
@@ -149,7 +149,7 @@ func HasSlot(node string, slot int) kit.Check {
 
 // Knows expects a node of a cluster to have completed the handshake with another.
 func Knows(node, other string) kit.Check {
-	return Considers(node, other, lab.HealthOK).Named(node+" knows "+other, node+" 认识 "+other)
+	return Considers(node, other, view.HealthOK).Named(node+" knows "+other, node+" 认识 "+other)
 }
 
 // EachNode expects a check to hold for every node of the lab. Learners see one line instead of one per node.
@@ -182,7 +182,7 @@ func Moved(node, owner string, args ...string) kit.Check {
 				return "", err
 			}
 			v, err := Send(ctx, r, node, args...)
-			if want := fmt.Sprintf("MOVED %d %s", lab.SlotOf(args[1]), to.Addr()); err == nil && v.Text != want {
+			if want := fmt.Sprintf("MOVED %d %s", view.SlotOf(args[1]), to.Addr()); err == nil && v.Text != want {
 				err = r.Errorf("not %s", "不是 %s", want)
 			}
 			return v.String(), err

@@ -7,6 +7,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // Provided returns a check that also needs some conditions, such as the side remarks of a step's text. It has the name
@@ -42,7 +43,7 @@ func Condition(judge Action) kit.Check {
 }
 
 // IsDisturbance reports whether an event is a change to a node's process, disk, time or links.
-func IsDisturbance(e lab.Event) bool {
+func IsDisturbance(e view.Event) bool {
 	switch e.Kind {
 	case lab.EventStarted, lab.EventKilled, lab.EventStopped, lab.EventExited, lab.EventPaused, lab.EventResumed,
 		lab.EventFault, lab.EventHealed, lab.EventPowerOff, lab.EventDamaged, lab.EventAdvanced:

@@ -9,7 +9,9 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
+	"redislab/lab/view"
 )
 
 // Each check must fail before the commands are typed and hold afterwards.
@@ -49,7 +51,7 @@ func TestChecksFailThenHold(t *testing.T) {
 
 func TestClusterChecksFailThenHold(t *testing.T) {
 	three := func() lab.Topology {
-		return lab.Cluster(3, 0, lab.Directive{Name: "cluster-node-timeout", Value: "1000"})
+		return lab.Cluster(3, 0, backend.Directive{Name: "cluster-node-timeout", Value: "1000"})
 	}
 	tests := []struct {
 		name, typed string
@@ -57,7 +59,7 @@ func TestClusterChecksFailThenHold(t *testing.T) {
 	}{
 		{"info", "CLUSTER BUMPEPOCH", expect.ClusterInfo("node-1", "cluster_current_epoch", "4")},
 		{"slot", "CLUSTER SETSLOT 0 NODE {id:node-2}", expect.HasSlot("node-2", 0)},
-		{"considers", "SHUTDOWN NOSAVE", expect.Considers("node-1", "node-2", lab.HealthFail)},
+		{"considers", "SHUTDOWN NOSAVE", expect.Considers("node-1", "node-2", view.HealthFail)},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -127,7 +129,7 @@ func proveFailsThenHolds(t *testing.T, typed []kit.Cmd, check kit.Check) {
 func runStep(t *testing.T, step kit.Step) {
 	t.Helper()
 	runStepOnTopology(t, func() lab.Topology {
-		return lab.OneToOne().With(lab.Directive{Name: expect.DebugOn, Value: "yes"})
+		return lab.OneToOne().With(backend.Directive{Name: expect.DebugOn, Value: "yes"})
 	}, step)
 }
 

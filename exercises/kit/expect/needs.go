@@ -8,6 +8,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // Running returns the need that these nodes run. A node may be the placeholder of a role.
@@ -18,11 +19,11 @@ func Running(nodes ...string) kit.Need {
 			if err != nil {
 				return err
 			}
-			if n.State() == lab.StatePaused {
+			if n.State() == view.StatePaused {
 				return kit.Unmetf("%s is paused, but this step needs it", "%s 已暂停，但这一步需要它", n.ID()).
 					RepairedBy(kit.AtLab("resume " + n.ID()))
 			}
-			if n.State() != lab.StateUp {
+			if n.State() != view.StateUp {
 				return notRunning(n).RepairedBy(startCommand(n))
 			}
 		}
@@ -51,7 +52,7 @@ func NoFaults(ctx context.Context, r *kit.Run) error {
 		return kit.Unmetf("the network has a fault: %s", "网络存在故障：%s", faults[0].String()).RepairedBy(kit.AtLab("heal"))
 	}
 	for _, n := range r.Lab.Nodes() {
-		if n.State() == lab.StatePaused {
+		if n.State() == view.StatePaused {
 			return Running(n.ID())(ctx, r)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // SyncWithin is how long replicas may take to attach: real replicas look for their master once a second.
@@ -189,7 +190,7 @@ func Down(node string) kit.Check {
 			if err != nil {
 				return "", err
 			}
-			if n.State() == lab.StatePaused {
+			if n.State() == view.StatePaused {
 				return "", r.Errorf("%s is paused, not down", "%s 只是暂停，并没有停止", n.ID())
 			}
 			if reply, err := ping(ctx, r, node); err == nil {

@@ -7,6 +7,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/event"
 )
 
@@ -40,7 +41,7 @@ func (s Syncs) count(kind Resync) int64 {
 // syncsStoredAtVal is the number of the last event before StoreSyncs.
 func syncsStoredAtVal(master string) kit.Key[uint64] { return kit.Key[uint64]("syncs-at:" + master) }
 
-func eventsSinceSyncsStored(r *kit.Run, master string) (since []lab.Event) {
+func eventsSinceSyncsStored(r *kit.Run, master string) (since []view.Event) {
 	from := syncsStoredAtVal(master).Or(r, 0)
 	for _, e := range r.Events() {
 		if e.Seq > from {
@@ -51,7 +52,7 @@ func eventsSinceSyncsStored(r *kit.Run, master string) (since []lab.Event) {
 }
 
 // resyncIn returns the resync that an event's node has got as a replica.
-func resyncIn(e lab.Event) Resync {
+func resyncIn(e view.Event) Resync {
 	switch {
 	case e.Fields["replica"] != "": // a master's side of it
 		return NoResync
@@ -64,7 +65,7 @@ func resyncIn(e lab.Event) Resync {
 }
 
 // resyncOf returns a replica's latest resync. If the replica has been down, it returns the one with which it came back.
-func resyncOf(replica string, events []lab.Event) (got Resync) {
+func resyncOf(replica string, events []view.Event) (got Resync) {
 	hasEnded := false
 	for _, e := range events {
 		if e.Node != replica {
@@ -80,7 +81,7 @@ func resyncOf(replica string, events []lab.Event) (got Resync) {
 	return got
 }
 
-func latestResyncOf(replica string, events []lab.Event) (got Resync) {
+func latestResyncOf(replica string, events []view.Event) (got Resync) {
 	for _, e := range events {
 		if e.Node == replica {
 			got = cmp.Or(resyncIn(e), got)
@@ -101,7 +102,7 @@ func ReplicaReconnected(replica, master string, want Resync) kit.Check {
 	return resynced(replica, master, want, latestResyncOf)
 }
 
-func resynced(replica, master string, want Resync, pick func(string, []lab.Event) Resync) kit.Check {
+func resynced(replica, master string, want Resync, pick func(string, []view.Event) Resync) kit.Check {
 	name := kit.Textf("%s has got %s from %s", "%[1]s 从 %[3]s 完成了%[2]s", replica, want.text(), master)
 	return That(name.En, name.Zh, func(ctx context.Context, r *kit.Run) (string, error) {
 		n, err := r.Node(replica)

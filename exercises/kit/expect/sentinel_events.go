@@ -10,20 +10,21 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // Match reports whether an event is one that a check looks for.
-type Match func(lab.Event) bool
+type Match func(view.Event) bool
 
 // And matches events that both m and also match.
-func (m Match) And(also Match) Match { return func(e lab.Event) bool { return m(e) && also(e) } }
+func (m Match) And(also Match) Match { return func(e view.Event) bool { return m(e) && also(e) } }
 
 // Or matches events that m or other matches.
-func (m Match) Or(other Match) Match { return func(e lab.Event) bool { return m(e) || other(e) } }
+func (m Match) Or(other Match) Match { return func(e view.Event) bool { return m(e) || other(e) } }
 
 // Kind matches events of this kind about a node.
 func Kind(kind, node string) Match {
-	return func(e lab.Event) bool { return e.Kind == kind && e.Node == node }
+	return func(e view.Event) bool { return e.Kind == kind && e.Node == node }
 }
 
 const turnStartVal kit.Key[uint64] = "turn-began"
@@ -45,7 +46,7 @@ func MarkTurn(_ context.Context, r *kit.Run) error {
 }
 
 // lastSeq returns 0 if there are no events. A restored lab counts from there again, whatever number the run has saved.
-func lastSeq(events []lab.Event) uint64 {
+func lastSeq(events []view.Event) uint64 {
 	if len(events) == 0 {
 		return 0
 	}
@@ -53,7 +54,7 @@ func lastSeq(events []lab.Event) uint64 {
 }
 
 // Events lists the events that match since the learner's turn began.
-func Events(r *kit.Run, m Match) (found []lab.Event) {
+func Events(r *kit.Run, m Match) (found []view.Event) {
 	from := turnStartVal.Or(r, 0)
 	for _, e := range r.Events() {
 		if e.Seq > from && m(e) {
@@ -64,7 +65,7 @@ func Events(r *kit.Run, m Match) (found []lab.Event) {
 }
 
 // FirstEvent returns the first event that matches since the learner's turn began.
-func FirstEvent(r *kit.Run, m Match) (e lab.Event, found bool) {
+func FirstEvent(r *kit.Run, m Match) (e view.Event, found bool) {
 	if all := Events(r, m); len(all) > 0 {
 		return all[0], true
 	}
@@ -72,7 +73,7 @@ func FirstEvent(r *kit.Run, m Match) (e lab.Event, found bool) {
 }
 
 // describeEvent describes an event and names its node. Only the texts of the sentinels' own events don't name it yet.
-func describeEvent(r *kit.Run, e lab.Event) string {
+func describeEvent(r *kit.Run, e view.Event) string {
 	if e.Kind == lab.EventSentinel {
 		return e.Node + ": " + e.Text
 	}
@@ -101,7 +102,7 @@ func Restarted(node string) kit.Check {
 	before := kit.Key[string]("run_id before: " + node)
 	runID := func(ctx context.Context, r *kit.Run) (string, error) {
 		n, err := r.Node(node)
-		if err != nil || n.State() != lab.StateUp || r.Lab.IsSilent(lab.ClientEnd, n.Addr()) {
+		if err != nil || n.State() != view.StateUp || r.Lab.IsSilent(lab.ClientEnd, n.Addr()) {
 			return "", err
 		}
 		id, err := Field(ctx, r, node, "server", "run_id")
@@ -134,7 +135,7 @@ func Restarted(node string) kit.Check {
 // and for short where it is real.
 func NoEvent(en, zh string, long, short time.Duration, from, never Match) kit.Check {
 	// look returns the time of the first event, and the forbidden event if it came later.
-	probe := func(r *kit.Run) (began time.Time, bad *lab.Event) {
+	probe := func(r *kit.Run) (began time.Time, bad *view.Event) {
 		for _, e := range Events(r, from.Or(never)) {
 			if began.IsZero() {
 				if from(e) { // until then, late events of an earlier step may still arrive

@@ -19,6 +19,7 @@ import (
 	"redislab/lab/collect"
 	"redislab/lab/evidence"
 	"redislab/lab/proc"
+	"redislab/lab/view"
 )
 
 // operator breaks real servers, and then does what the report says.
@@ -108,7 +109,7 @@ func (o *operator) await(n *lab.Node, command, pattern string) {
 func (o *operator) send(n *lab.Node, command string) { o.Helper(); o.await(n, command, "<nil>$") }
 
 func (o *operator) running() []*lab.Node {
-	return slices.DeleteFunc(o.Nodes(), func(n *lab.Node) bool { return n.State() != lab.StateUp })
+	return slices.DeleteFunc(o.Nodes(), func(n *lab.Node) bool { return n.State() != view.StateUp })
 }
 
 func (o *operator) servers() []*lab.Node {
@@ -180,7 +181,7 @@ func (o *operator) deleteDirective(n *lab.Node, name string) {
 }
 
 func (o *operator) awaitExit(n *lab.Node) {
-	o.until(n.ID()+" to end", func() bool { return n.State() != lab.StateUp })
+	o.until(n.ID()+" to end", func() bool { return n.State() != view.StateUp })
 }
 
 func (o *operator) start(n *lab.Node, directive string) {
@@ -256,7 +257,7 @@ func (o *operator) follow(kind string) (erases string) {
 			}
 			if strings.Contains(s.Command, "ADDSLOTSRANGE") {
 				if o.knowsOwner {
-					o.shell(fmt.Sprintf("OWNER=%s FIRST=%d LAST=%[2]d; %s", o.master.Addr(), lab.SlotOf(key(0)), s.Command))
+					o.shell(fmt.Sprintf("OWNER=%s FIRST=%d LAST=%[2]d; %s", o.master.Addr(), view.SlotOf(key(0)), s.Command))
 					break
 				}
 			} else if strings.Contains(s.Command, " --rdb ") {
@@ -390,7 +391,7 @@ func (o *operator) checkKeys() {
 	want, got := o.written-o.erased, 0
 	o.awaitReplicas()
 	for _, s := range o.Sentinels() {
-		if s.State() == lab.StateUp {
+		if s.State() == view.StateUp {
 			o.await(s, "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster", hostAndPort(o.owner(key(0))))
 		}
 	}

@@ -17,6 +17,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/internal/runbook"
+	"redislab/lab/view"
 	"redislab/node/testset"
 )
 
@@ -348,22 +349,22 @@ func incidents() []incident {
 			o.verify = func() { o.await(o.Sentinels()[0], "SENTINEL CKQUORUM mymaster", "^OK") }
 		}},
 		{"half a move", "fix-slots", "open-slot", cluster, func(o *operator) {
-			move, err := o.OpenSlot(o.ctx, lab.SlotOf(key(0)), o.owner(key(1)).ID())
+			move, err := o.OpenSlot(o.ctx, view.SlotOf(key(0)), o.owner(key(1)).ID())
 			o.must(err)
 			_, err = move.Keys(o.ctx, 100)
 			o.must(err)
 		}},
 		{"only redis-cli's check", "fix-slots", "open-slot", cluster, func(o *operator) {
-			_, err := o.OpenSlot(o.ctx, lab.SlotOf(key(0)), o.owner(key(1)).ID())
+			_, err := o.OpenSlot(o.ctx, view.SlotOf(key(0)), o.owner(key(1)).ID())
 			o.must(err)
 			o.paste = "[WARNING] Node " + o.master.Addr() + " has slots in migrating state 3300."
 			o.verify = func() { o.await(o.master, "CLUSTER NODES", `^[^[]*$`) }
 		}},
 		{"deleted slot", "fix-slots", "unassigned-slots", cluster, func(o *operator) {
-			o.deleteSlot(lab.SlotOf(key(0)))
+			o.deleteSlot(view.SlotOf(key(0)))
 			o.knowsOwner = true
 		}},
-		{"deleted empty slot", "fix-slots", "unassigned-slots", cluster, func(o *operator) { o.deleteSlot(lab.SlotOf(key(0)) + 1) }},
+		{"deleted empty slot", "fix-slots", "unassigned-slots", cluster, func(o *operator) { o.deleteSlot(view.SlotOf(key(0)) + 1) }},
 		{"dead replica", "forget-nodes", "failed-node", cluster, func(o *operator) {
 			o.fail(o.replica)
 			o.verify = func() { o.await(o.master, "CLUSTER INFO", "cluster_known_nodes:5") }
@@ -464,7 +465,7 @@ func (o *operator) fail(nodes ...*lab.Node) {
 				isSettled := !strings.Contains(all, "fail?") || strings.Count(all, "master,fail") > 1 // a minority only suspects
 				return isSettled && strings.Count(all, ",fail") == len(nodes)
 			}
-			return o.master.State() == lab.StateUp || strings.Contains(o.ask(n, "INFO"), "master_link_status:down")
+			return o.master.State() == view.StateUp || strings.Contains(o.ask(n, "INFO"), "master_link_status:down")
 		})
 	}
 }

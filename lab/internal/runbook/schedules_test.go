@@ -18,6 +18,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/evidence"
+	"redislab/lab/view"
 	"redislab/node/testset"
 )
 
@@ -193,15 +194,15 @@ func (r *trial) try(s evidence.Step) (isLast bool, err error) {
 	if has("has ended") || has("set COPY") {
 		r.master = n // the node that the operator starts, or whose copy it loads
 	}
-	runs := n.State() == lab.StateUp || n.State() == lab.StatePaused
+	runs := n.State() == view.StateUp || n.State() == view.StatePaused
 	switch {
 	case strings.HasPrefix(s.Command, "redislab collect"):
 		return true, errors.New("the report already has the replies of all nodes that answer")
 	case s.Command != "":
 		return false, r.tryCommand(n, s.Command)
-	case has("repair the network instead") && n.State() == lab.StateUp:
+	case has("repair the network instead") && n.State() == view.StateUp:
 		return true, r.Heal()
-	case has("repair the network instead") && n.State() == lab.StatePaused:
+	case has("repair the network instead") && n.State() == view.StatePaused:
 		r.must(n.Kill()) // the worse choice for its keys
 	case strings.HasPrefix(s.Text.En, "Start ") && runs:
 		return true, errors.New("it still runs")
@@ -295,12 +296,12 @@ func (c census) on(nodes ...*lab.Node) keySet {
 
 // memory returns a node's keys, whatever faults its links have.
 func (r *trial) memory(n *lab.Node) keySet {
-	if n.State() == lab.StatePaused {
+	if n.State() == view.StatePaused {
 		return r.frozen[n]
 	}
 	keys := keySet{}
 	r.until("the keys of "+n.ID(), func() bool {
-		if n.Spec().Sentinel || n.State() != lab.StateUp {
+		if n.Spec().Sentinel || n.State() != view.StateUp {
 			return true
 		}
 		replies, err := n.Probe(r.ctx, []string{"KEYS", "*"})

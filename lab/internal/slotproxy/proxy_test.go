@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 )
 
@@ -15,7 +16,7 @@ func TestProxyRoutesByKey(t *testing.T) {
 	}
 }
 
-func checkRoutes(t *testing.T, setting lab.Directive) {
+func checkRoutes(t *testing.T, setting backend.Directive) {
 	inproc.Simulate(t, lab.Cluster(3, 0, setting), func(t *testing.T, l *lab.Lab) {
 		addr, err := l.StartProxy()
 		if err != nil {

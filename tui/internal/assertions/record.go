@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/resp"
 	"redislab/tui/widget"
 )
@@ -17,7 +17,7 @@ type Record struct {
 	OK          bool
 	Seen        kit.Text
 	Took        time.Duration
-	Overload    lab.Overload
+	Overload    view.Overload
 
 	awaited      string
 	proofs       map[kit.Lang][]Proof

@@ -116,7 +116,7 @@ func (k *look) blockerOf(s view.Suspect) Cause {
 	const longTimeout = 10 * time.Second
 	state := say.Textf("%s is down", "%s 已下线", s.Node)
 	switch {
-	case k.view.Node(s.Node).State == lab.StatePaused:
+	case k.view.Node(s.Node).State == view.StatePaused:
 		state = say.Textf("%s is frozen", "%s 已被冻结", s.Node)
 	case s.Condition == view.ConditionCutOff && !isCut(k.view, s.Node):
 		state = say.Textf("%s has slow or lossy links", "%s 的链路有延迟或丢包", s.Node)
@@ -178,7 +178,7 @@ var abortReasons = map[string]say.Text{
 
 // lastAbort returns the event of the last failover that its sentinel has given up since some time. One that won its
 // election counts before one that lost.
-func (k *look) lastAbort(master string, since time.Time) (abort lab.Event, ok bool) {
+func (k *look) lastAbort(master string, since time.Time) (abort view.Event, ok bool) {
 	const jitter = 2 * time.Second // sentinels shift the start of their wait
 	for _, e := range k.lab.Events() {
 		name := e.Fields["name"]
@@ -207,8 +207,8 @@ func (k *look) unsyncedSuccessor(master string) (Cause, bool) {
 }
 
 func (k *look) hasSentinel() bool {
-	return slices.ContainsFunc(k.view.Nodes, func(n lab.NodeView) bool {
-		return n.Role == lab.SentinelRole && n.Answers()
+	return slices.ContainsFunc(k.view.Nodes, func(n view.NodeView) bool {
+		return n.Role == view.SentinelRole && n.Answers()
 	})
 }
 

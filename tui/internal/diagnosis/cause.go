@@ -4,7 +4,6 @@ import (
 	"regexp"
 	"strings"
 
-	"redislab/lab"
 	"redislab/lab/evidence"
 	"redislab/lab/say"
 	"redislab/lab/view"
@@ -95,7 +94,7 @@ var (
 )
 
 // summarize returns the first sentences of a text that fit, with the nodes' names in place of their addresses.
-func summarize(text say.Text, v lab.View) say.Text {
+func summarize(text say.Text, v view.View) say.Text {
 	in := func(l say.Lang) string {
 		named := addrPattern.ReplaceAllStringFunc(text.In(l), func(addr string) string {
 			n := v.Node(v.NodeAt(addr))

@@ -7,6 +7,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/view"
 	"redislab/tui/internal/diagnosis"
 )
 
@@ -14,7 +15,7 @@ func TestPanicBecomesACauseInTheProgram(t *testing.T) {
 	inproc.Simulate(t, lab.OneToMany(1), func(t *testing.T, l *lab.Lab) {
 		var d diagnosis.Diagnoser
 		d.AsInProgram()
-		causes := d.Diagnose(t.Context(), nil, lab.View{}, 0)
+		causes := d.Diagnose(t.Context(), nil, view.View{}, 0)
 		if len(causes) != 1 || !strings.Contains(causes[0].Next.Hint.En, "nil pointer dereference (") {
 			t.Fatalf("causes = %+v, want one that names the panic", causes)
 		}
@@ -41,5 +42,5 @@ func TestPanicFailsATest(t *testing.T) {
 			t.Error("Diagnose has hidden a panic from a test")
 		}
 	}()
-	new(diagnosis.Diagnoser).Diagnose(t.Context(), nil, lab.View{}, 0)
+	new(diagnosis.Diagnoser).Diagnose(t.Context(), nil, view.View{}, 0)
 }

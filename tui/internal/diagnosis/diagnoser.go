@@ -21,6 +21,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/evidence"
+	"redislab/lab/view"
 	"redislab/tui/internal/judging"
 )
 
@@ -58,7 +59,7 @@ type finding struct {
 // since a command may change something that no view and no log shows.
 //
 // A panic must not end a learner's lab, so it becomes the last cause. In a test, Diagnose panics.
-func (d *Diagnoser) Diagnose(ctx context.Context, l *lab.Lab, v lab.View, commands int64) (causes []Cause) {
+func (d *Diagnoser) Diagnose(ctx context.Context, l *lab.Lab, v view.View, commands int64) (causes []Cause) {
 	if d.isProgram || !testing.Testing() {
 		defer d.containPanic(&causes)
 	}
@@ -100,7 +101,7 @@ func (d *Diagnoser) Diagnose(ctx context.Context, l *lab.Lab, v lab.View, comman
 }
 
 // hintsOf returns the count of commands, the sizes of the logs, and how often the lab's programs have failed.
-func hintsOf(l *lab.Lab, v lab.View, commands int64) string {
+func hintsOf(l *lab.Lab, v view.View, commands int64) string {
 	hints := append(strconv.AppendInt(nil, commands, 10), ' ')
 	for _, n := range l.Nodes() {
 		if info, err := os.Stat(n.LogFile()); err == nil {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/collect"
 	"redislab/lab/evidence"
 	"redislab/lab/inproc"
@@ -43,7 +44,7 @@ func (e *allClearExam) take(s schedule) {
 	if err != nil { // whatif refuses it
 		return
 	}
-	report, err := built.WhatIf(e.Context(), func(trial func(lab.Backend)) error {
+	report, err := built.WhatIf(e.Context(), func(trial func(backend.Backend)) error {
 		inproc.Bubble(e.T, func(*testing.T) { trial(inproc.Sim()) })
 		return nil
 	})

@@ -11,6 +11,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/netfault/rule"
+	"redislab/lab/view"
 	"redislab/node/event"
 	"redislab/tui/internal/diagnosis"
 )
@@ -25,7 +26,7 @@ type claim struct {
 
 // states say when a finding about the present is true. It must have been so within cureTime.
 var states = map[diagnosis.Kind]func(claim) bool{
-	"suspended":      func(c claim) bool { return c.n.State == lab.StatePaused },
+	"suspended":      func(c claim) bool { return c.n.State == view.StatePaused },
 	"stalled":        func(c claim) bool { return c.n.isUp() && (!c.isResponsive(c.n) || c.waitsInMigrate(c.n)) },
 	"slow-disk":      func(c claim) bool { return c.Damage[c.n.id].Disk.Slow > 0 },
 	"node-down":      func(c claim) bool { return c.allNodes(c.isMissed) },
@@ -113,7 +114,7 @@ var pastEvents = map[diagnosis.Kind]func(claim) bool{
 	"undone-promotion": func(c claim) bool { return c.wasEver(c.n.id, (*nodeTruth).isMaster) && !c.n.isMaster() },
 	"replaced-alive":   claim.wasSuspectedAlive,
 	"manual-timeout": func(c claim) bool {
-		return slices.ContainsFunc(c.lab.Events(), func(e lab.Event) bool { return e.Fields["state"] == "timeout" })
+		return slices.ContainsFunc(c.lab.Events(), func(e view.Event) bool { return e.Fields["state"] == "timeout" })
 	},
 }
 
@@ -165,13 +166,13 @@ var phrases = map[*regexp.Regexp]func(c claim, groups []string) bool{
 		return a.without(b) > 0 && b.without(a) > 0
 	},
 	regexp.MustCompile(`(node-\d) is frozen`): func(c claim, g []string) bool {
-		return c.moment.Nodes[g[1]].State == lab.StatePaused
+		return c.moment.Nodes[g[1]].State == view.StatePaused
 	},
 	regexp.MustCompile(`(node-\d) has lost power`): func(c claim, g []string) bool {
 		return c.moment.Nodes[g[1]].IsPoweredOff
 	},
 	regexp.MustCompile(`(sentinel-\d) aborted the failover`): func(c claim, g []string) bool {
-		return slices.ContainsFunc(c.events(g[1], event.Sentinel), func(e lab.Event) bool {
+		return slices.ContainsFunc(c.events(g[1], event.Sentinel), func(e view.Event) bool {
 			return strings.HasPrefix(e.Fields["name"], "-failover-abort")
 		})
 	},
@@ -325,14 +326,14 @@ func (n *nodeTruth) hasMemoryLimit() bool { return cmp.Or(n.setting("maxmemory")
 func (c claim) isMissedSentinel(n *nodeTruth) bool { return n.isSentinel() && c.isMissed(n) }
 
 func (c claim) hasSentinelEvent(name string) bool {
-	return slices.ContainsFunc(c.lab.Events(), func(e lab.Event) bool { return e.Fields["name"] == name })
+	return slices.ContainsFunc(c.lab.Events(), func(e view.Event) bool { return e.Fields["name"] == name })
 }
 
 // hasJustResumed reports whether a running sentinel was frozen within the time that TILT lasts.
 func (c claim) hasJustResumed(n *nodeTruth) bool {
 	const tiltTime = 30 * time.Second
 	return n.isSentinel() && n.isUp() && slices.ContainsFunc(c.moments, func(m *moment) bool {
-		return m.Nodes[n.id].State == lab.StatePaused && c.at.Sub(m.at) <= tiltTime
+		return m.Nodes[n.id].State == view.StatePaused && c.at.Sub(m.at) <= tiltTime
 	})
 }
 
@@ -511,7 +512,7 @@ func (c claim) hasRestartedWithLess() bool {
 
 // wasSuspectedAlive reports whether another node considered the main node down while it was a running master.
 func (c claim) wasSuspectedAlive() bool {
-	return slices.ContainsFunc(c.lab.Events(), func(e lab.Event) bool {
+	return slices.ContainsFunc(c.lab.Events(), func(e view.Event) bool {
 		isOfSentinel := e.Fields["name"] == event.SDown && e.Fields["addr"] == c.n.addr
 		isOfCluster := (e.Kind == event.ClusterPFail || e.Kind == event.ClusterFail) && e.Fields["node"] == c.n.id
 		return (isOfSentinel || isOfCluster) && slices.ContainsFunc(c.moments, func(m *moment) bool {

@@ -14,7 +14,9 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/netfault/rule"
+	"redislab/lab/view"
 	"redislab/node/rdb"
 )
 
@@ -44,7 +46,7 @@ func (s writeSet) overlaps(other writeSet) bool { return other.without(s) < len(
 
 // nodeTruth is a node's part of a checkpoint.
 type nodeTruth struct {
-	State        lab.NodeState
+	State        view.NodeState
 	IsPoweredOff bool `json:"powered_off"`
 	ClusterDown  bool `json:"cluster_down"`
 	Image        struct {
@@ -66,7 +68,7 @@ type nodeTruth struct {
 type moment struct {
 	Nodes  map[string]*nodeTruth
 	Links  []rule.Rule
-	Damage map[string]struct{ Disk lab.DiskFault }
+	Damage map[string]struct{ Disk backend.DiskFault }
 
 	at          time.Time
 	acked       int             // how many writes had been acknowledged
@@ -193,13 +195,13 @@ func (h *truth) heldWithin(while time.Duration, holds func(*moment) bool) bool {
 }
 
 // events returns a node's events of a kind.
-func (h *truth) events(node, kind string) []lab.Event {
+func (h *truth) events(node, kind string) []view.Event {
 	all := slices.Clone(h.lab.Events()) // the lab's own list
-	return slices.DeleteFunc(all, func(e lab.Event) bool { return e.Node != node || e.Kind != kind })
+	return slices.DeleteFunc(all, func(e view.Event) bool { return e.Node != node || e.Kind != kind })
 }
 
-func (n *nodeTruth) isUp() bool       { return n.State == lab.StateUp }
-func (n *nodeTruth) isEnded() bool    { return !n.isUp() && n.State != lab.StatePaused }
+func (n *nodeTruth) isUp() bool       { return n.State == view.StateUp }
+func (n *nodeTruth) isEnded() bool    { return !n.isUp() && n.State != view.StatePaused }
 func (n *nodeTruth) isSentinel() bool { return strings.HasPrefix(n.id, "sentinel") }
 func (n *nodeTruth) isMaster() bool   { return !n.isEnded() && !n.isSentinel() && n.Image.Master == "" }
 

@@ -6,6 +6,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/resp"
 )
 
@@ -29,7 +30,7 @@ func (d *Diagnoser) SeeGivenUp(l *lab.Lab, c kit.Cmd, causes []Cause) {
 		targets = l.Nodes()
 	}
 	for _, n := range targets {
-		for i := 0; i < len(words) && n.State() == lab.StatePaused; i++ { // behind a cut, redis-cli can't connect
+		for i := 0; i < len(words) && n.State() == view.StatePaused; i++ { // behind a cut, redis-cli can't connect
 			d.adviser.SeeGivenUp(n.ID(), words[i:])
 		}
 	}

@@ -3,9 +3,9 @@ package diagnosis
 import (
 	"slices"
 
-	"redislab/lab"
 	"redislab/lab/evidence"
 	"redislab/lab/say"
+	"redislab/lab/view"
 )
 
 // Health is what the last diagnosis has seen, apart from any cause. The zero value says that nothing is known yet.
@@ -28,9 +28,9 @@ func (k *look) health(causes []Cause) Health {
 	return Health{IsWell: len(causes) == 0}
 }
 
-func clientOf(v lab.View) (c evidence.Client) {
+func clientOf(v view.View) (c evidence.Client) {
 	for _, load := range v.Loads {
-		if load.Kind == lab.LoadWrites {
+		if load.Kind == view.LoadWrites {
 			c.IsFailing, c.MissingWrites = load.PerSecond > 0 && load.Without > 0, load.Wrong
 		}
 	}

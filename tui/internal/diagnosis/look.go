@@ -30,14 +30,14 @@ type nodeHistory struct {
 	runID        string
 	samples      []sample // of that process, oldest first
 	repliedAt    time.Time
-	password     *string  // its requirepass at its last reply
-	firstBind    string   // its directive bind at its first reply
-	memberID     string   // its last ID in a cluster with other nodes
-	role         lab.Role // by its last reply
-	wasOnlySlow  bool     // the last faults on its links were not cuts
-	replID       string   // by its last reply
-	master       string   // the ID of the node that it last followed; "" for a master
-	formerMaster string   // that of the process before, unless the present one has been a replica too
+	password     *string   // its requirepass at its last reply
+	firstBind    string    // its directive bind at its first reply
+	memberID     string    // its last ID in a cluster with other nodes
+	role         view.Role // by its last reply
+	wasOnlySlow  bool      // the last faults on its links were not cuts
+	replID       string    // by its last reply
+	master       string    // the ID of the node that it last followed; "" for a master
+	formerMaster string    // that of the process before, unless the present one has been a replica too
 }
 
 type sample struct {
@@ -48,7 +48,7 @@ type sample struct {
 // look is the evidence of one moment, and what the rules have found in it.
 type look struct {
 	lab      *lab.Lab
-	view     lab.View
+	view     view.View
 	replies  map[string]evidence.Replies // by node
 	report   *evidence.Report            // nil if there is nothing to judge
 	findings []evidence.Finding
@@ -87,7 +87,7 @@ func (d *Diagnoser) look(ctx context.Context, l *lab.Lab) *look {
 		h.noteFaults(k.view, n.ID)
 		k.promoted[n.ID] = h.promotedInPlaceOf(k.view, n)
 		o := evidence.Observation{Addr: n.Addr, Name: n.ID, FormerAddrs: n.FormerAddrs.All(), Role: cmp.Or(h.role, n.Role),
-			IsSuspended: n.State == lab.StatePaused, IsReplaced: k.promoted[n.ID] != "",
+			IsSuspended: n.State == view.StatePaused, IsReplaced: k.promoted[n.ID] != "",
 			WasCutOff: cutOff[n.ID] && !h.wasOnlySlow}
 		switch {
 		case n.Ended(), !hasAnswered, errors.Is(t.Err, os.ErrDeadlineExceeded):
@@ -97,7 +97,7 @@ func (d *Diagnoser) look(ctx context.Context, l *lab.Lab) *look {
 			k.replies[n.ID] = h.take(n, t, k.view.At)
 			in.AddReplies(k.replies[n.ID])
 			o.FormerMaster, o.File = h.formerMaster, configOf(node).Named(n.ID)
-			o.LacksWrites = n.Role == lab.Master && d.losses.hasJustMissedWrites()
+			o.LacksWrites = n.Role == view.Master && d.losses.hasJustMissedWrites()
 		case strings.HasPrefix(t.Err.Error(), "NOAUTH"):
 			o.NeedsLogin = true
 		default:
@@ -138,7 +138,7 @@ func (d *Diagnoser) look(ctx context.Context, l *lab.Lab) *look {
 	return k
 }
 
-func silenceOf(n lab.NodeView) error {
+func silenceOf(n view.NodeView) error {
 	if n.Ended() && !n.PoweredOff {
 		return errRefused
 	}
@@ -147,21 +147,21 @@ func silenceOf(n lab.NodeView) error {
 
 // isAside reports whether no other node misses a node, and it is switched off or waits to join a cluster. A waiting
 // node counts once it has refused a client.
-func isAside(n lab.NodeView, t lab.Transcript, named []string) bool {
+func isAside(n view.NodeView, t lab.Transcript, named []string) bool {
 	isWaiting := n.Cluster != nil && len(n.Cluster.Members) == 1 && len(n.Cluster.Members[0].Slots) == 0 &&
 		len(t.Exchanges) > 0 && !strings.Contains(t.Exchanges[0].Reply.Text, "errorstat_CLUSTERDOWN")
-	return (n.State == lab.StateStopped || isWaiting) && !slices.Contains(named, n.Addr)
+	return (n.State == view.StateStopped || isWaiting) && !slices.Contains(named, n.Addr)
 }
 
 // isListed reports whether a running node counts a cluster ID among its peers.
-func isListed(v lab.View, id string) bool {
-	return slices.ContainsFunc(view.ClusterNodes(v), func(n lab.NodeView) bool {
+func isListed(v view.View, id string) bool {
+	return slices.ContainsFunc(view.ClusterNodes(v), func(n view.NodeView) bool {
 		return slices.ContainsFunc(n.Cluster.Members, func(m view.Member) bool { return m.ID == id && !m.Me })
 	})
 }
 
 // take returns a node's replies with an earlier sample of INFO before them, which shows the counters that grow.
-func (h *nodeHistory) take(n lab.NodeView, t lab.Transcript, now time.Time) evidence.Replies {
+func (h *nodeHistory) take(n view.NodeView, t lab.Transcript, now time.Time) evidence.Replies {
 	r := evidence.Replies{Dialed: n.Addr, Addrs: []string{n.Addr}}
 	if n.HostName != "" {
 		r.Addrs = []string{view.NamedAddr(n.ID, n.Addr), n.Addr}
@@ -182,7 +182,7 @@ func (h *nodeHistory) take(n lab.NodeView, t lab.Transcript, now time.Time) evid
 	if n.MasterID == n.ID { // a restart that ends this forgets no master
 		h.master = ""
 	}
-	if n.Role == lab.Replica {
+	if n.Role == view.Replica {
 		h.formerMaster = ""
 	}
 	for len(h.samples) > 1 && now.Sub(h.samples[1].at) >= collect.DefaultInterval {
@@ -215,7 +215,7 @@ func (h *nodeHistory) withoutOwnBind(pairs []resp.Value) (kept []resp.Value) {
 
 // namedAddrs returns the addresses at which the running nodes expect other nodes. A node's host name counts as its
 // address.
-func namedAddrs(v lab.View) (addrs []string) {
+func namedAddrs(v view.View) (addrs []string) {
 	for _, n := range v.Nodes {
 		if n.Ended() {
 			continue

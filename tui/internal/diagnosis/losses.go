@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // lossWatch knows what the rules can only suspect: whether a node had keys, and whether acknowledged writes are gone.
@@ -39,7 +39,7 @@ type nodeData struct {
 const recountTime = 3 * time.Second
 
 // noteNode needs the present count of missing writes.
-func (w *lossWatch) noteNode(n lab.NodeView, hasRival bool) {
+func (w *lossWatch) noteNode(n view.NodeView, hasRival bool) {
 	d := w.nodes[n.ID]
 	if n.Keys < d.keys {
 		d.fellAt = w.now
@@ -57,12 +57,12 @@ func (w *lossWatch) noteNode(n lab.NodeView, hasRival bool) {
 // lossTime is how soon after a loss its finding must come.
 const lossTime = time.Minute
 
-func (w *lossWatch) note(v lab.View, now time.Time) {
+func (w *lossWatch) note(v view.View, now time.Time) {
 	if w.now = now; w.nodes == nil {
 		w.nodes = map[string]nodeData{}
 	}
 	for _, load := range v.Loads {
-		if load.Kind == lab.LoadWrites {
+		if load.Kind == view.LoadWrites {
 			w.isExplained = w.isExplained || (len(w.nodes) == 0 && load.Wrong > 0) // from before a rewind or a break
 			if load.Wrong > w.missing {
 				w.grewAt, w.holder = now, replacedMaster(v)
@@ -70,7 +70,7 @@ func (w *lossWatch) note(v lab.View, now time.Time) {
 			w.missing, w.isVerified = load.Wrong, !load.IsUnverified
 		}
 	}
-	if v.Node(w.holder).Role == lab.Replica {
+	if v.Node(w.holder).Role == view.Replica {
 		w.grewAt, w.holder = now, ""
 	}
 	for _, n := range v.Nodes {

@@ -13,6 +13,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/lab/say"
 	"redislab/node/testset"
@@ -33,7 +34,7 @@ type patient struct {
 	t *testing.T
 }
 
-func start(t *testing.T, ex kit.Exercise, b lab.Backend) patient {
+func start(t *testing.T, ex kit.Exercise, b backend.Backend) patient {
 	t.Helper()
 	p := patient{session.NewRegistry().Open(ex, b, kit.Do, kit.En), t}
 	t.Cleanup(func() { _ = p.Close() })

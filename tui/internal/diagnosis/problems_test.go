@@ -9,6 +9,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/proc"
 	"redislab/node/freeport"
 	"redislab/node/testset"
@@ -264,7 +265,7 @@ func TestProblems(t *testing.T) {
 	}
 }
 
-func realRedis(t *testing.T) lab.Backend {
+func realRedis(t *testing.T) backend.Backend {
 	t.Helper()
 	b, err := proc.Redis()
 	testset.Uses(t, "redis-server", err)

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"redislab/lab"
 	"redislab/lab/evidence"
 	"redislab/lab/say"
+	"redislab/lab/view"
 )
 
 // The rules are made for production, where a lab's ordinary set-up would be a fault. These lists say what counts here.
@@ -54,7 +54,7 @@ func (k *look) causes() (all []Cause) {
 		if c.Kind == LinkDown {
 			c.Summary = cmp.Or(k.describeWrongMaster(n), c.Summary)
 		}
-		if c.Kind == CopiedID && n.Role == lab.SentinelRole && len(c.Nodes) == 2 { // a name would replace the ID
+		if c.Kind == CopiedID && n.Role == view.SentinelRole && len(c.Nodes) == 2 { // a name would replace the ID
 			c.Summary = say.Textf("Two sentinels have the same ID: %s and %s. They ignore each other, and the others "+
 				"count them as one.", "%s 和 %s 这两个哨兵的 ID 相同。它们会忽略彼此，其他哨兵也只把它们算作一个。", c.Nodes[1], n.ID)
 		}
@@ -67,7 +67,7 @@ func (k *look) causes() (all []Cause) {
 }
 
 // describeWrongMaster returns the zero Text unless a replica follows a node that it shouldn't follow.
-func (k *look) describeWrongMaster(replica lab.NodeView) say.Text {
+func (k *look) describeWrongMaster(replica view.NodeView) say.Text {
 	promoted := k.promoted[replica.MasterID]
 	switch {
 	case replica.MasterAddr == "":
@@ -162,7 +162,7 @@ func (k *look) counts(c Cause, f evidence.Finding) bool {
 		return false
 	case slices.Contains(ofProcess, c.Kind) && k.view.Node(cmp.Or(c.Nodes...)).Ended():
 		return false
-	case c.Kind == LinkDown && k.view.Node(cmp.Or(c.Nodes...)).State == lab.StatePaused: // its last error may be over
+	case c.Kind == LinkDown && k.view.Node(cmp.Or(c.Nodes...)).State == view.StatePaused: // its last error may be over
 		return false
 	case c.Kind == ReplicaAuth && c.IsRisk && k.hasMastersPassword(cmp.Or(c.Nodes...)): // no new login shows the cure
 		return false
@@ -188,7 +188,7 @@ func (k *look) isFreshNotice(f evidence.Finding) bool {
 
 // lacksHeir reports whether no node says that it is a replica of a cluster's master, and would replace it.
 func (k *look) lacksHeir(master string) bool {
-	return !slices.ContainsFunc(k.view.Nodes, func(n lab.NodeView) bool {
+	return !slices.ContainsFunc(k.view.Nodes, func(n view.NodeView) bool {
 		return n.Answers() && n.MasterID == master && k.settings(n.ID)["cluster-replica-no-failover"] != "yes"
 	})
 }
@@ -199,9 +199,9 @@ func (k *look) hasReplicaForEachMaster() bool {
 	for _, n := range k.view.Nodes {
 		me := n.Cluster.Me()
 		switch {
-		case n.Role == lab.Replica && n.Answers():
+		case n.Role == view.Replica && n.Answers():
 			spare++
-		case n.Role == lab.Master && n.Answers() && (me == nil || len(me.Slots) > 0):
+		case n.Role == view.Master && n.Answers() && (me == nil || len(me.Slots) > 0):
 			spare--
 		}
 	}

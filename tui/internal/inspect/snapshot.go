@@ -13,6 +13,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/say"
+	"redislab/lab/view"
 	"redislab/node/config/confline"
 	"redislab/tui/i18n"
 )
@@ -107,7 +108,7 @@ func markRewrites(saved, now string) (lines []line) {
 
 func readInfo(ctx context.Context, n *lab.Node, lang say.Lang) []line {
 	noReply := func(why string) []line { return []line{{fmt.Sprintf(i18n.InspectNoInfoFmt.In(lang), why), faint}} }
-	if state := n.State(); state != lab.StateUp {
+	if state := n.State(); state != view.StateUp {
 		return noReply(i18n.NodeStateNames[state].In(lang))
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Second)

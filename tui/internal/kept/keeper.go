@@ -14,6 +14,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/lab/say"
+	"redislab/lab/view"
 )
 
 // Session is a running lesson.
@@ -211,7 +212,7 @@ func (k *Keeper) Copy() (*lab.Moment, error) {
 	}
 	l := k.session.Lab()
 	v := l.View(context.Background()) // each node has a time limit
-	master := slices.IndexFunc(v.Nodes, func(n lab.NodeView) bool { return n.Answers() && n.Role == lab.Master })
+	master := slices.IndexFunc(v.Nodes, func(n view.NodeView) bool { return n.Answers() && n.Role == view.Master })
 	if master < 0 || v.IsCluster() || len(l.Sentinels()) > 0 {
 		return m, nil
 	}

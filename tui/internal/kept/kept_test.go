@@ -13,6 +13,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/lab/output"
 	"redislab/lab/proc"
@@ -35,11 +36,11 @@ func must(t testing.TB, err error) {
 }
 
 // open starts a lesson at a step, with the nodes that are kept for it.
-func open(t testing.TB, h *kept.History, b lab.Backend, step int) (*session.Session, *kept.Keeper) {
+func open(t testing.TB, h *kept.History, b backend.Backend, step int) (*session.Session, *kept.Keeper) {
 	return openAt(t, h, b, h.StartAt(step))
 }
 
-func openAt(t testing.TB, h *kept.History, b lab.Backend, start kept.Start) (*session.Session, *kept.Keeper) {
+func openAt(t testing.TB, h *kept.History, b backend.Backend, start kept.Start) (*session.Session, *kept.Keeper) {
 	ex, keeper, err := h.Open(h.Lesson, start)
 	must(t, err)
 	s := session.NewRegistry().Open(ex, b, kit.Do, kit.En)
@@ -63,11 +64,11 @@ func wantOwnKey(t testing.TB, s *session.Session) {
 
 // A learner who comes back has their own key, and can finish the step.
 func TestResume(t *testing.T) {
-	backends := map[string]func(*testing.T) lab.Backend{"inproc": func(*testing.T) lab.Backend { return inproc.New() }}
+	backends := map[string]func(*testing.T) backend.Backend{"inproc": func(*testing.T) backend.Backend { return inproc.New() }}
 	cases := [][2]string{{documents.ReplicasID, "replica-back"}}
 	if testset.All.Runs() {
 		cases = append(cases, [2]string{documents.SentinelsID, "ask"}, [2]string{documents.ResizeID, "join"})
-		backends["redis"] = func(t *testing.T) lab.Backend {
+		backends["redis"] = func(t *testing.T) backend.Backend {
 			b, err := proc.Redis()
 			testset.Uses(t, "redis-server", err)
 			return b

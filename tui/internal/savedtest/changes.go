@@ -47,45 +47,45 @@ func (w *writer) writeChanges(s step) {
 	}
 }
 
-func (w *writer) serves(v lab.View) bool {
+func (w *writer) serves(v view.View) bool {
 	_, missing := v.Serving(w.topology.Groups())
 	return len(missing) == 0
 }
 
-func hasFailover(v lab.View) bool { return v.IsCluster() || len(v.Watched()) > 0 }
+func hasFailover(v view.View) bool { return v.IsCluster() || len(v.Watched()) > 0 }
 
-func isReachable(v lab.View, id string) bool {
+func isReachable(v view.View, id string) bool {
 	n := v.Node(id)
-	return !n.Ended() && n.State != lab.StatePaused && !isCut(v, lab.ClientEnd, id, lab.ClientLink)
+	return !n.Ended() && n.State != view.StatePaused && !isCut(v, lab.ClientEnd, id, view.ClientLink)
 }
 
-func isCut(v lab.View, a, b string, class lab.Class) bool {
-	return slices.ContainsFunc(v.Faults, func(f lab.Fault) bool {
+func isCut(v view.View, a, b string, class view.Class) bool {
+	return slices.ContainsFunc(v.Faults, func(f view.Fault) bool {
 		return f.Kind == rule.Cut && (f.Touches(a, b, class) || f.Touches(b, a, class))
 	})
 }
 
-func (w *writer) writeLink(s step, n lab.NodeView) {
+func (w *writer) writeLink(s step, n view.NodeView) {
 	was := s.before.Node(n.ID)
 	wasLinked := was.LinkStatus == "up" && was.MasterID == n.MasterID && !was.Ended()
-	isCutOff := isCut(s.after.View, n.ID, n.MasterID, lab.ReplicationLink)
+	isCutOff := isCut(s.after.View, n.ID, n.MasterID, view.ReplicationLink)
 	switch {
-	case n.Role != lab.Replica || n.MasterID == "":
+	case n.Role != view.Replica || n.MasterID == "":
 	case n.LinkStatus == "up" && !wasLinked && !isCutOff && s.after.Node(n.MasterID).Answers():
 		w.waitUntil(w.say("%s replicates %s", "%s 复制 %s", n.ID, n.MasterID), "follows(ctx, rdb(%q), l.MustNode(%q))", n.ID, n.MasterID)
 		if key := w.doomedKeys[n.ID]; key != "" {
 			delete(w.doomedKeys, n.ID)
 			w.waitUntil(w.say("the cut-off master's write is gone", "被隔离主节点上的写入已丢失"), "rdb(%q).Get(ctx, %q).Err() == redis.Nil", n.MasterID, key)
 		}
-	case n.LinkStatus == "down" && wasLinked && (isCutOff || s.after.Node(n.MasterID).State != lab.StateUp && !hasFailover(s.after.View)):
+	case n.LinkStatus == "down" && wasLinked && (isCutOff || s.after.Node(n.MasterID).State != view.StateUp && !hasFailover(s.after.View)):
 		w.waitUntil(w.say("%s has lost its master", "%s 与主节点断开", n.ID), `has(rdb(%q).Info(ctx), "master_link_status:down")`, n.ID)
 	}
 }
 
 // writeSlots waits until a cluster's master serves again, and until it serves a slot that was moved to it.
-func (w *writer) writeSlots(s step, n lab.NodeView) {
+func (w *writer) writeSlots(s step, n view.NodeView) {
 	was := s.before.Node(n.ID)
-	if n.Cluster == nil || was.Cluster == nil || !n.Cluster.OK || n.Role != lab.Master || was.Role != lab.Master {
+	if n.Cluster == nil || was.Cluster == nil || !n.Cluster.OK || n.Role != view.Master || was.Role != view.Master {
 		return
 	}
 	if (!was.Cluster.OK || was.Ended()) && !w.serves(s.after.View) {

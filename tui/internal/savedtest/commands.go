@@ -10,6 +10,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/netfault/rule"
+	"redislab/lab/view"
 	"redislab/node/resp"
 )
 
@@ -74,10 +75,10 @@ func isOneOf(word, list string) bool {
 	return slices.Contains(strings.Fields(list), strings.ToLower(word))
 }
 
-func quoted(words []string) string { return strings.Join(wordsCode(lab.View{}, words), ", ") }
+func quoted(words []string) string { return strings.Join(wordsCode(view.View{}, words), ", ") }
 
 // wordsCode returns a Go expression for each word. Addresses and cluster IDs differ from run to run, so the test asks its lab for them.
-func wordsCode(v lab.View, words []string) (code []string) {
+func wordsCode(v view.View, words []string) (code []string) {
 	for i, word := range words {
 		code = append(code, strconv.Quote(word))
 		for _, n := range v.Nodes {

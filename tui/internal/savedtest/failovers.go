@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/view"
 	"redislab/node/why"
 )
@@ -15,9 +15,9 @@ import (
 // promotions returns the replicas that became masters in the step.
 func (s step) promotions() []string { return promotions(s.before.View, s.after.View) }
 
-func promotions(before, after lab.View) (ids []string) {
+func promotions(before, after view.View) (ids []string) {
 	for _, n := range after.Nodes {
-		if was := before.Node(n.ID); was.Role == lab.Replica && !was.Ended() && n.Role == lab.Master && n.Answers() {
+		if was := before.Node(n.ID); was.Role == view.Replica && !was.Ended() && n.Role == view.Master && n.Answers() {
 			ids = append(ids, n.ID)
 		}
 	}
@@ -49,7 +49,7 @@ func (w *writer) finishElections(next step) {
 	}
 }
 
-func (w *writer) awaitPromotion(id string, v lab.View) {
+func (w *writer) awaitPromotion(id string, v view.View) {
 	if isReachable(v, id) {
 		w.waitUntil(w.say("%s is master", "%s 成为主节点", id), `has(rdb(%q).Info(ctx), "role:master")`, id)
 	}
@@ -59,13 +59,13 @@ func (w *writer) awaitPromotion(id string, v lab.View) {
 const firstPriority = 50
 
 // pinWinner makes a replica win the next election, since the rest of the test names it. It leaves the user's own priorities alone.
-func (w *writer) pinWinner(id string, v lab.View) {
-	rivals := slices.DeleteFunc(slices.Clone(v.Nodes), func(n lab.NodeView) bool {
-		return n.ID == id || n.Role != lab.Replica || n.MasterID != v.Node(id).MasterID || !isReachable(v, n.ID)
+func (w *writer) pinWinner(id string, v view.View) {
+	rivals := slices.DeleteFunc(slices.Clone(v.Nodes), func(n view.NodeView) bool {
+		return n.ID == id || n.Role != view.Replica || n.MasterID != v.Node(id).MasterID || !isReachable(v, n.ID)
 	})
 	note := w.say("so that %s wins, as you saw", "让 %s 当选，与你看到的一致", id)
 	setsPriority := func(s step) bool { return strings.Contains(strings.ToLower(s.Line+w.topology.Text), "-priority") }
-	isAhead := func(n lab.NodeView) bool { return w.priorities[n.ID] > 0 && w.priorities[n.ID] < w.priorities[id] }
+	isAhead := func(n view.NodeView) bool { return w.priorities[n.ID] > 0 && w.priorities[n.ID] < w.priorities[id] }
 	switch {
 	case v.IsCluster():
 		for _, n := range append(rivals, v.Node(id)) {
@@ -76,7 +76,7 @@ func (w *writer) pinWinner(id string, v lab.View) {
 			}
 		}
 	case hasFailover(v) && !slices.ContainsFunc(w.steps, setsPriority):
-		isInitial := slices.ContainsFunc(w.topology.Nodes, func(s lab.NodeSpec) bool { return s.ID == id })
+		isInitial := slices.ContainsFunc(w.topology.Nodes, func(s backend.NodeSpec) bool { return s.ID == id })
 		if w.priorities[id] == 0 && isInitial {
 			w.priorities[id], w.preferred = firstPriority+len(w.preferred), append(w.preferred, id)
 		}
@@ -89,9 +89,9 @@ func (w *writer) pinWinner(id string, v lab.View) {
 }
 
 // awaitPriority waits until the sentinels have read a replica's new priority, which they do every ten seconds.
-func (w *writer) awaitPriority(id string, v lab.View) {
+func (w *writer) awaitPriority(id string, v view.View) {
 	for _, n := range v.Nodes {
-		if n.Sentinel != nil && len(n.Sentinel.Masters) == 1 && isReachable(v, n.ID) && !isCut(v, n.ID, id, lab.SentinelLink) {
+		if n.Sentinel != nil && len(n.Sentinel.Masters) == 1 && isReachable(v, n.ID) && !isCut(v, n.ID, id, view.SentinelLink) {
 			w.waitUntil(w.say("%s knows the priority", "%s 已得知优先级", n.ID),
 				`strings.Contains(fmt.Sprint(rdb(%q).Do(ctx, "SENTINEL", "REPLICAS", %q).Val()), "priority:%d ")`,
 				n.ID, n.Sentinel.Masters[0].Name, w.priorities[id])
@@ -100,7 +100,7 @@ func (w *writer) awaitPriority(id string, v lab.View) {
 }
 
 // blockedWitness returns a node that misses a master which can't be replaced, however long one waits. It returns "" if there is hope.
-func blockedWitness(v lab.View, s view.Suspect) (witness string) {
+func blockedWitness(v view.View, s view.Suspect) (witness string) {
 	isLasting := func(r view.Reason) bool {
 		return r.Rule == why.RuleNoQuorum || r.Rule == why.RuleNoMajority || r.Rule == why.RuleNoReplica
 	}
@@ -146,11 +146,11 @@ func (w *writer) writeDoomedKeys(i int) {
 	}
 	for _, id := range s.promotions() {
 		old, key := s.before.Node(id).MasterID, "split-brain"
-		if !isReachable(s.after.View, old) || len(s.before.Faults) > 0 || !isCut(s.after.View, old, id, lab.ReplicationLink) {
+		if !isReachable(s.after.View, old) || len(s.before.Faults) > 0 || !isCut(s.after.View, old, id, view.ReplicationLink) {
 			continue
 		}
 		if slots := s.before.SlotsOf(old); len(slots) > 0 {
-			key += ":" + lab.KeyIn(slots[0].First) // a hash tag
+			key += ":" + view.KeyIn(slots[0].First) // a hash tag
 		}
 		w.doomedKeys[old] = key
 		w.code(`must(t, rdb(%q).Set(ctx, %q, 1, 0).Err()) // %s`, old, key, w.say("the cut-off master still says OK", "被隔离的主节点仍回复 OK"))

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/resp"
 )
 
@@ -57,7 +58,7 @@ const (
 
 // sight is a view, with what the views before it have shown. Its times count from the lab's start.
 type sight struct {
-	lab.View
+	view.View
 	at         time.Duration
 	outageAt   time.Duration // when writes had last been failing for minOutage
 	lossAt     time.Duration // when the number of lost writes last changed
@@ -70,7 +71,7 @@ const minOutage = time.Second
 func (s sight) isZero() bool { return s.Nodes == nil }
 
 // next returns the sight that follows s.
-func (s sight) next(v lab.View, at time.Duration) sight {
+func (s sight) next(v view.View, at time.Duration) sight {
 	was, is := writesIn(s.View), writesIn(v)
 	if is.Without >= minOutage || is.Longest >= minOutage && is.Longest > was.Longest && was.Without < minOutage {
 		s.outageAt = at
@@ -119,7 +120,7 @@ func isRecordOf(line lab.TypedLine, typed string) bool {
 func withoutMark(line string) string { return strings.TrimSuffix(line, " &") }
 
 // Look returns the lab's view and records it.
-func (j *Journal) Look(ctx context.Context, l *lab.Lab) lab.View { return j.look(ctx, l).View }
+func (j *Journal) Look(ctx context.Context, l *lab.Lab) view.View { return j.look(ctx, l).View }
 
 func (j *Journal) look(ctx context.Context, l *lab.Lab) sight {
 	lines, v := len(l.Scenario().Lines), l.View(ctx)

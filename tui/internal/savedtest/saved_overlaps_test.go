@@ -13,6 +13,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/testset"
 )
 
@@ -37,14 +38,14 @@ func (u user) pickCast(r *rand.Rand) (c cast) {
 	nodes := slices.Clone(u.View(u.t.Context()).Nodes)
 	r.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
 	for _, n := range nodes {
-		if n.Role == lab.Master {
+		if n.Role == view.Master {
 			c.masters = append(c.masters, n.ID)
 		}
 	}
 	for _, n := range nodes {
 		if n.MasterID == c.masters[0] {
 			c.replica = n.ID
-		} else if n.Role != lab.Master {
+		} else if n.Role != view.Master {
 			c.outside = n.ID
 		}
 	}

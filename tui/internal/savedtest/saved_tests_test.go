@@ -17,6 +17,7 @@ import (
 	"redislab/exercises/play"
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/view"
 	"redislab/node/testset"
 	"redislab/tui/console"
 	"redislab/tui/internal/savedtest"
@@ -118,7 +119,7 @@ func (u user) playAtRandom(r *rand.Rand) {
 		var nodes []string
 		for _, n := range u.View(u.t.Context()).Nodes {
 			nodes = append(nodes, n.ID)
-			if n.Role == lab.Master && n.Answers() {
+			if n.Role == view.Master && n.Answers() {
 				nodes = append(nodes, n.ID, n.ID)
 			}
 		}

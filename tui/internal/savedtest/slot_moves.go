@@ -35,14 +35,14 @@ func isSlotMove(line string) bool {
 }
 
 // ownSlots returns the slots that a master claims, or has claimed last.
-func ownSlots(v lab.View, id string) []lab.Slots {
+func ownSlots(v view.View, id string) []view.Slots {
 	if me := v.Node(id).Cluster.Me(); me != nil {
 		return me.Slots
 	}
 	return nil
 }
 
-func countSlots(ranges []lab.Slots) (n int) {
+func countSlots(ranges []view.Slots) (n int) {
 	for _, r := range ranges {
 		n += r.Last - r.First + 1
 	}
@@ -50,8 +50,8 @@ func countSlots(ranges []lab.Slots) (n int) {
 }
 
 // gainedSlots returns the slots that a master has got between two views, lowest first.
-func gainedSlots(before, after lab.View, id string) (gained []int) {
-	if before.Node(id).Role != lab.Master {
+func gainedSlots(before, after view.View, id string) (gained []int) {
+	if before.Node(id).Role != view.Master {
 		return nil
 	}
 	had := ownSlots(before, id)
@@ -65,9 +65,9 @@ func gainedSlots(before, after lab.View, id string) (gained []int) {
 	return gained
 }
 
-func slotsDiffer(before, after lab.View) bool {
+func slotsDiffer(before, after view.View) bool {
 	return !slices.Equal(before.Moving(), after.Moving()) ||
-		slices.ContainsFunc(after.Nodes, func(n lab.NodeView) bool { return len(gainedSlots(before, after, n.ID)) > 0 })
+		slices.ContainsFunc(after.Nodes, func(n view.NodeView) bool { return len(gainedSlots(before, after, n.ID)) > 0 })
 }
 
 // parseSlotMove returns what a line of the lab's reshard says. It returns zero for another line.
@@ -85,13 +85,13 @@ func parseSlotMove(line string) (m slotMove) {
 }
 
 // observedMove returns a move like the one that was seen between two views: the lowest slots of one master have gone to another.
-func observedMove(before, after lab.View) (m slotMove, ok bool) {
+func observedMove(before, after view.View) (m slotMove, ok bool) {
 	for _, to := range after.Nodes {
 		gained := gainedSlots(before, after, to.ID)
 		if len(gained) == 0 {
 			continue
 		}
-		i := slices.IndexFunc(before.Nodes, func(from lab.NodeView) bool {
+		i := slices.IndexFunc(before.Nodes, func(from view.NodeView) bool {
 			had := ownSlots(before, from.ID)
 			return len(had) > 0 && had[0].First == gained[0] && view.HasSlot(had, gained[len(gained)-1])
 		})

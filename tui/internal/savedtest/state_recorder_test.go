@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // This file is also copied beside saved tests. It shares no code with package savedtest.
@@ -50,7 +51,7 @@ func (r *stateRecorder) sample(t *testing.T) {
 	}
 	var masters []string
 	for _, n := range v.Nodes {
-		if n.Role == lab.Master && !n.Ended() {
+		if n.Role == view.Master && !n.Ended() {
 			masters = append(masters, n.ID)
 		}
 	}
@@ -67,7 +68,7 @@ func (r *stateRecorder) sample(t *testing.T) {
 func (r *stateRecorder) faults() string {
 	var list []string
 	for _, n := range r.l.Nodes() {
-		if n.State() != lab.StateUp {
+		if n.State() != view.StateUp {
 			list = append(list, fmt.Sprint(n.ID(), " ", n.State()))
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // step is an action, with what was seen from its start until the next one.
@@ -46,11 +47,11 @@ func (j *Journal) steps(ctx context.Context, l *lab.Lab) (steps []step) {
 }
 
 // initialLoads returns the loads with which a playground has begun that now has the given view.
-func initialLoads(now lab.View) []lab.LoadStatus {
+func initialLoads(now view.View) []view.LoadStatus {
 	if writesIn(now).Kind == "" {
 		return nil
 	}
-	return []lab.LoadStatus{{Kind: lab.LoadWrites, PerSecond: lab.ScenarioWritesPerSecond}}
+	return []view.LoadStatus{{Kind: view.LoadWrites, PerSecond: lab.ScenarioWritesPerSecond}}
 }
 
 // text returns the step's line as the user would type it.

@@ -18,11 +18,11 @@ type lossRecord struct {
 	mark       int  // where in the body the test can note how many writes that loss has cost
 }
 
-func writesIn(v lab.View) lab.LoadStatus {
-	if i := slices.IndexFunc(v.Loads, func(s lab.LoadStatus) bool { return s.Kind == lab.LoadWrites }); i >= 0 {
+func writesIn(v view.View) view.LoadStatus {
+	if i := slices.IndexFunc(v.Loads, func(s view.LoadStatus) bool { return s.Kind == view.LoadWrites }); i >= 0 {
 		return v.Loads[i]
 	}
-	return lab.LoadStatus{}
+	return view.LoadStatus{}
 }
 
 // newlyLost returns how many more acknowledged writes were missing after the step than before it.
@@ -56,10 +56,10 @@ func (w *writer) awaitOutage(s step) bool {
 }
 
 // hasRivalMasters reports whether a cluster is split, and clients reach two masters that claim the same slots.
-func hasRivalMasters(v lab.View) bool {
-	return len(v.Faults) > 0 && slices.ContainsFunc(v.Nodes, func(n lab.NodeView) bool {
+func hasRivalMasters(v view.View) bool {
+	return len(v.Faults) > 0 && slices.ContainsFunc(v.Nodes, func(n view.NodeView) bool {
 		slots := ownSlots(v, n.ID)
-		return len(slots) > 0 && n.Answers() && slices.ContainsFunc(v.Nodes, func(other lab.NodeView) bool {
+		return len(slots) > 0 && n.Answers() && slices.ContainsFunc(v.Nodes, func(other view.NodeView) bool {
 			return other.ID != n.ID && other.Answers() && view.HasSlot(ownSlots(v, other.ID), slots[0].First)
 		})
 	})

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // Input is something that has happened.
@@ -157,7 +157,7 @@ type Nodes interface {
 // Effect is what a line does to the state of nodes. Most lines have the zero value.
 type Effect struct {
 	Nodes  []string
-	States []lab.NodeState // in which it may leave them
-	Holds  bool            // all of them are in such a state now
-	IsMoot bool            // it is meant for a node that is dead or gone
+	States []view.NodeState // in which it may leave them
+	Holds  bool             // all of them are in such a state now
+	IsMoot bool             // it is meant for a node that is dead or gone
 }

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // A step's lines all run in the console, whether the learner types them or accepts them with enter. The step only
@@ -176,6 +176,6 @@ func (m *Machine) advance() {
 func (m *Machine) KeepsDown(node string) bool {
 	return len(m.Current().Needs) > 0 && !slices.ContainsFunc(m.state().offer.lines.open(), func(l stepLine) bool {
 		effect := m.world.Effect(l.Cmd)
-		return slices.Contains(effect.Nodes, node) && slices.Contains(effect.States, lab.StateUp)
+		return slices.Contains(effect.Nodes, node) && slices.Contains(effect.States, view.StateUp)
 	})
 }

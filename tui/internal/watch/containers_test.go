@@ -12,6 +12,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/view"
 	"redislab/tui/internal/watch"
 )
 
@@ -23,7 +24,7 @@ func asContainers(l *lab.Lab, change func(*watch.Container)) watch.Options {
 			c := watch.Container{
 				Addr: service + ":6379", Name: "shop-" + service, Endpoint: n.Addr(), Password: "hunter22",
 				Aliases:  []watch.Alias{{Network: "shop", Addr: n.Addr()}},
-				IsPaused: n.State() == lab.StatePaused, HasStopped: n.State() == lab.StateKilled,
+				IsPaused: n.State() == view.StatePaused, HasStopped: n.State() == view.StateKilled,
 			}
 			change(&c)
 			all = append(all, c)

@@ -12,6 +12,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/evidence"
 	"redislab/lab/inproc"
+	"redislab/lab/view"
 	"redislab/node/testset"
 	"redislab/tui/internal/watch"
 )
@@ -95,9 +96,9 @@ func (w *watched) strike(random *rand.Rand) {
 	for _, n := range w.lab.Nodes() {
 		verbs, chance := []string{"restart"}, max(share, 0.6)
 		switch n.State() {
-		case lab.StateUp:
+		case view.StateUp:
 			verbs, chance = []string{"kill", "kill", "pause", "pause", "restart"}, share
-		case lab.StatePaused:
+		case view.StatePaused:
 			verbs = []string{"resume", "resume", "kill"}
 		}
 		if random.Float64() < chance {
@@ -117,7 +118,7 @@ type oracle struct {
 
 type trueShard struct {
 	nodes    []*lab.Node
-	roles    map[*lab.Node]lab.Role
+	roles    map[*lab.Node]view.Role
 	latest   *lab.Node // the master that was promoted last
 	state    shardState
 	steadyAt time.Time // from which watch must agree with that state
@@ -142,7 +143,7 @@ func newOracle(w *watched) *oracle {
 			continue
 		}
 		if byHistory[id] == nil {
-			byHistory[id] = &trueShard{roles: map[*lab.Node]lab.Role{}}
+			byHistory[id] = &trueShard{roles: map[*lab.Node]view.Role{}}
 			o.shards = append(o.shards, byHistory[id])
 		}
 		byHistory[id].nodes = append(byHistory[id].nodes, n)
@@ -154,14 +155,14 @@ func newOracle(w *watched) *oracle {
 func (o *oracle) probe(s *trueShard) {
 	var masters []*lab.Node
 	for _, n := range s.nodes {
-		if n.State() != lab.StateUp {
+		if n.State() != view.StateUp {
 			continue
 		}
 		role, err := n.Role(o.t.Context())
 		o.must(err)
-		if role == lab.Master {
+		if role == view.Master {
 			masters = append(masters, n)
-			if s.roles[n] != lab.Master {
+			if s.roles[n] != view.Master {
 				s.latest = n
 			}
 		}

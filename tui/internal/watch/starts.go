@@ -14,6 +14,7 @@ import (
 	"redislab/lab/collect"
 	"redislab/lab/evidence"
 	"redislab/lab/say"
+	"redislab/lab/view"
 	"redislab/node/version"
 	"redislab/tui/internal/judging"
 	"redislab/tui/widget"
@@ -95,7 +96,7 @@ type startChecker struct {
 
 	usedAt   map[string]time.Time // when a file's port last had a node
 	ranAt    map[string]time.Time // when a node was last known that had started with a file as it is
-	refusals map[parseKey][]backend.ConfigError
+	refusals map[parseKey][]view.ConfigError
 	verdicts map[startKey][]Problem
 }
 
@@ -109,7 +110,7 @@ func (c *startChecker) check(s localState, configs []*evidence.ConfigFile, logs 
 	if !s.findsNodes {
 		return nil
 	}
-	refusals := map[parseKey][]backend.ConfigError{}
+	refusals := map[parseKey][]view.ConfigError{}
 	host := hostOf(s, configs)
 	host.Parse = func(f *evidence.ConfigFile) (line int, reason string) {
 		key := parseKey{file: f}
@@ -237,7 +238,7 @@ func hostOf(s localState, configs []*evidence.ConfigFile) evidence.Host {
 }
 
 // parse returns what a version refuses in a file. If the version is unknown, a file is good if any version takes it.
-func (c *startChecker) parse(key parseKey) (refused []backend.ConfigError) {
+func (c *startChecker) parse(key parseKey) (refused []view.ConfigError) {
 	versions := version.Spoken()
 	if v, ok := version.Of(key.version); ok && slices.Contains(versions, v) {
 		versions = []version.Version{v}

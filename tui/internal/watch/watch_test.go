@@ -18,6 +18,7 @@ import (
 	"redislab/lab/evidence"
 	"redislab/lab/inproc"
 	"redislab/lab/say"
+	"redislab/lab/view"
 	"redislab/node/testset"
 	"redislab/tui/internal/watch"
 )
@@ -52,8 +53,8 @@ func asProcesses(l *lab.Lab, folders ...string) watch.Options {
 	scan := func() (watch.Scan, error) {
 		s := watch.Scan{Folders: folders}
 		for i, n := range l.Nodes() {
-			p := watch.Process{PID: 100 + i, Addr: n.Addr(), IsSuspended: n.State() == lab.StatePaused}
-			if p.IsSuspended || n.State() == lab.StateUp {
+			p := watch.Process{PID: 100 + i, Addr: n.Addr(), IsSuspended: n.State() == view.StatePaused}
+			if p.IsSuspended || n.State() == view.StateUp {
 				s.Servers = append(s.Servers, p)
 			}
 		}

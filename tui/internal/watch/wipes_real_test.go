@@ -12,6 +12,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/evidence"
 	"redislab/lab/proc"
+	"redislab/lab/view"
 	"redislab/node/testset"
 	"redislab/tui/internal/watch"
 )
@@ -78,7 +79,7 @@ func (w *watched) carryOut(s evidence.Step, home string) {
 	case strings.HasPrefix(s.Text.En, "Put that snapshot"):
 		command = `cp ~/picked.rdb "$DATA/dump.rdb"`
 	case strings.HasPrefix(s.Text.En, "Start "):
-		w.await(func(watch.Group) bool { return n.State() != lab.StateUp })
+		w.await(func(watch.Group) bool { return n.State() != view.StateUp })
 		directive := regexp.MustCompile("`.*`").FindString(s.Text.En)
 		w.addToFile(n.ID(), strings.Trim(directive, "`")).do("restart " + n.ID())
 		return

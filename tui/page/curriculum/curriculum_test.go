@@ -13,6 +13,7 @@ import (
 	"redislab/exercises/play"
 	"redislab/exercises/walkthrough"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/tui/golden"
 	"redislab/tui/i18n"
 	"redislab/tui/page"
@@ -60,7 +61,7 @@ func curriculumChapters() []kit.Chapter {
 	single := kit.Chapter{ID: "single", Title: kit.T("A single node", "单节点")}
 	single.Lessons = append(single.Lessons, lesson("single/first", "One node is enough", "一个节点就够了", lab.Single, "write", "read"))
 	password := lesson("single/password", "A password", "密码", lab.Single, "refuse", "auth", "change")
-	password.Needs = []lab.Capability{lab.CanPause}
+	password.Needs = []backend.Capability{backend.CanPause}
 	single.Lessons = append(single.Lessons, password)
 	repl := kit.Chapter{ID: "replication", Title: kit.T("Master and replicas", "主从复制")}
 	for i := range 20 {
@@ -82,7 +83,7 @@ func newCurriculumOf(chapters []kit.Chapter, w, h int, lang kit.Lang) (*curricul
 	l := &fakeProgress{finished: map[string]bool{"single/first watch": true}, passed: map[string]bool{"single/first watch write": true, "single/first watch read": true, "replication/l1 watch one": true}}
 	m := curriculum.New(c, chapters, l, func(ex kit.Exercise) string {
 		if len(ex.Needs) > 0 {
-			return fmt.Sprintf(i18n.UnavailableOnBackend.In(c.Lang), c.Backend, i18n.CapabilityTexts[lab.CanPause].In(c.Lang))
+			return fmt.Sprintf(i18n.UnavailableOnBackend.In(c.Lang), c.Backend, i18n.CapabilityTexts[backend.CanPause].In(c.Lang))
 		}
 		return ""
 	})

@@ -7,8 +7,8 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"redislab/lab"
 	"redislab/lab/explore"
+	"redislab/lab/view"
 	"redislab/tui/i18n"
 	"redislab/tui/internal/kept"
 	"redislab/tui/internal/step"
@@ -29,9 +29,9 @@ type (
 		searchReport *explore.Report // of a search
 	}
 	viewMsg struct {
-		view      lab.View
-		events    []lab.Event // up to the moment of the view
-		pollAgain bool        // schedule the next view
+		view      view.View
+		events    []view.Event // up to the moment of the view
+		pollAgain bool         // schedule the next view
 		trouble   step.Seen
 	}
 	inboxMsg  struct{}

@@ -8,7 +8,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"redislab/lab"
+	"redislab/lab/clock"
 	"redislab/tui/i18n"
 )
 
@@ -52,7 +52,7 @@ func (m *menusModel) clockChoice(key, label string, act func()) choice {
 	}}
 }
 
-func togglePause(c lab.ControlClock) {
+func togglePause(c clock.Control) {
 	if c.Paused() {
 		c.Resume()
 	} else {

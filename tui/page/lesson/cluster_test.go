@@ -8,6 +8,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/console"
 	"redislab/tui/golden"
 	"redislab/tui/page/lesson/fake"
@@ -26,16 +27,16 @@ func clusterExercise() kit.Exercise {
 }
 
 // deadMasterView returns a view in which the news of a dead master is spreading.
-func deadMasterView() lab.View {
+func deadMasterView() view.View {
 	v := golden.ClusterView()
-	v.Nodes[0].State, v.Nodes[0].Cluster = lab.StateKilled, nil
-	for i, h := range []lab.Health{lab.HealthPFail, lab.HealthFail, lab.HealthOK, lab.HealthPFail, lab.HealthOK} {
+	v.Nodes[0].State, v.Nodes[0].Cluster = view.StateKilled, nil
+	for i, h := range []view.Health{view.HealthPFail, view.HealthFail, view.HealthOK, view.HealthPFail, view.HealthOK} {
 		v.Nodes[i+1].Cluster.Members[0].Health = h
 	}
 	return v
 }
 
-func newClusterDriver(t *testing.T, lang kit.Lang, w, h int, v lab.View) *driver {
+func newClusterDriver(t *testing.T, lang kit.Lang, w, h int, v view.View) *driver {
 	t.Helper()
 	return newDriverOf(t, clusterExercise(), kit.Watch, lang, w, h, func(s *fake.Session) { s.LabView = v })
 }
@@ -46,7 +47,7 @@ func TestClusterScreens(t *testing.T) {
 		for _, c := range []struct {
 			name string
 			lang kit.Lang
-			view lab.View
+			view view.View
 			keys []string
 		}{
 			{"cluster-beliefs", kit.En, deadMasterView(), []string{"/b"}},
@@ -93,7 +94,7 @@ func TestRedirectsOfTheConsole(t *testing.T) {
 // A reply may arrive after the learner has left or restarted the lesson.
 func TestLateRedirect(t *testing.T) {
 	d := newClusterDriver(t, kit.En, 80, 24, golden.ClusterView())
-	d.m.Update(console.DoneMsg{Target: "node-1", Redirect: &lab.Redirect{Slot: 1, To: "127.0.0.1:7003"}})
+	d.m.Update(console.DoneMsg{Target: "node-1", Redirect: &view.Redirect{Slot: 1, To: "127.0.0.1:7003"}})
 	d.start().wantText("step 1/1")
 }
 

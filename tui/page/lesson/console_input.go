@@ -9,7 +9,8 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 	"redislab/node/resp"
 	"redislab/tui/console"
 	"redislab/tui/container"
@@ -64,11 +65,11 @@ func (m *Model) adviseOnReply(msg console.DoneMsg) {
 }
 
 // setNodes makes the nodes and the lab the targets of commands. places are the names that commands for the lab may use.
-func (m *consoleModel) setNodes(nodes []lab.NodeView, places []string) {
+func (m *consoleModel) setNodes(nodes []view.NodeView, places []string) {
 	targets := make([]console.Target, 0, len(nodes)+1)
 	for _, n := range nodes {
 		t := console.Target{ID: n.ID, Addr: n.Addr, HasEnded: n.Ended()}
-		if n.State == lab.StateUp && !n.Silent { // a node that is down is shown with its last role
+		if n.State == view.StateUp && !n.Silent { // a node that is down is shown with its last role
 			t.Role = string(n.Role)
 		}
 		targets = append(targets, t)
@@ -81,8 +82,8 @@ func (m *consoleModel) setNodes(nodes []lab.NodeView, places []string) {
 }
 
 // leaveDeadNode moves the prompt to the first node that answers, if its own node has ended.
-func (m *consoleModel) leaveDeadNode(v lab.View) {
-	if i := slices.IndexFunc(v.Nodes, lab.NodeView.Answers); i >= 0 && v.Node(m.Target().ID).Ended() {
+func (m *consoleModel) leaveDeadNode(v view.View) {
+	if i := slices.IndexFunc(v.Nodes, view.NodeView.Answers); i >= 0 && v.Node(m.Target().ID).Ended() {
 		m.Select(v.Nodes[i].ID)
 	}
 }
@@ -91,14 +92,14 @@ func (m *consoleModel) leaveDeadNode(v lab.View) {
 type commandNamesMsg []string
 
 // fetchCommandNames asks a node for its command names. They serve completion.
-func (m *consoleModel) fetchCommandNames(nodes []lab.NodeSpec) tea.Cmd {
+func (m *consoleModel) fetchCommandNames(nodes []backend.NodeSpec) tea.Cmd {
 	return m.run.query(func(ctx context.Context, s Session) tea.Msg {
 		for _, n := range nodes { // use the first node that is up and keeps data
 			if n.Sentinel {
 				continue
 			}
 			if names := listReply(ctx, s, n.ID, "COMMAND", "LIST").Strings(); len(names) > 0 {
-				if slices.ContainsFunc(nodes, func(n lab.NodeSpec) bool { return n.Sentinel }) {
+				if slices.ContainsFunc(nodes, func(n backend.NodeSpec) bool { return n.Sentinel }) {
 					names = append(names, "sentinel") // nodes with data don't list it
 				}
 				return commandNamesMsg(names)

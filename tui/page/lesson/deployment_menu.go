@@ -8,7 +8,9 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/say"
+	"redislab/lab/view"
 	"redislab/tui/i18n"
 	"redislab/tui/widget"
 )
@@ -20,7 +22,7 @@ const endpointName = "endpoint"
 // backend have them.
 func (m *menusModel) deploymentFaults() (items []faultMenuItem) {
 	caps, nodes := m.run.session.Capabilities(), m.seen.view.Nodes
-	hasAOF := slices.ContainsFunc(m.seen.topologySpec.Nodes, func(n lab.NodeSpec) bool { return n.Setting("appendonly") == "yes" })
+	hasAOF := slices.ContainsFunc(m.seen.topologySpec.Nodes, func(n backend.NodeSpec) bool { return n.Setting("appendonly") == "yes" })
 	for _, f := range m.faultMenuItems(true, "ntdbspofre") {
 		fits := f.Menu.Setting == "" || m.seen.usesSetting(f.Menu.Setting)
 		switch f.Name { // these depend on more than their entries say
@@ -73,7 +75,7 @@ func (m *menusModel) askLastWords(command lab.CommandSpec) func(line string) tea
 }
 
 // hasFreeIP reports whether another node can take an IP of this one.
-func hasFreeIP(n lab.NodeView) bool { return n.Ended() || len(n.FormerAddrs) > 0 }
+func hasFreeIP(n view.NodeView) bool { return n.Ended() || len(n.FormerAddrs) > 0 }
 
 // askWhoseIP asks for the second node of "take-ip NODE".
 func (m *menusModel) askWhoseIP(line string) tea.Cmd {
@@ -107,7 +109,7 @@ func (m *menusModel) deploymentLinks() (links [][2]string) {
 	}
 	links = append(links, [2]string{lab.ClientEnd, endpointName})
 	for _, n := range m.seen.view.Nodes {
-		if n.Role != lab.SentinelRole {
+		if n.Role != view.SentinelRole {
 			links = append(links, [2]string{endpointName, n.ID})
 		}
 	}

@@ -15,7 +15,7 @@ import (
 )
 
 // newDeploymentDriver returns the playground of a topology at 80×24. The nodes of v get the topology's zones, and IPs of their own.
-func newDeploymentDriver(t *testing.T, lang kit.Lang, text string, v lab.View, events ...lab.Event) *driver {
+func newDeploymentDriver(t *testing.T, lang kit.Lang, text string, v view.View, events ...view.Event) *driver {
 	t.Helper()
 	topology, err := lab.ParseTopology(text)
 	if err != nil {
@@ -39,7 +39,7 @@ func newDeploymentDriver(t *testing.T, lang kit.Lang, text string, v lab.View, e
 func poolAddr(i int) string { return fmt.Sprintf("127.1.0.%d:6379", i) }
 
 // moveNode1 gives node-1 a new address that nobody has learned yet.
-func moveNode1(v lab.View) (lab.View, lab.Event) {
+func moveNode1(v view.View) (view.View, view.Event) {
 	old := poolAddr(1)
 	v.Nodes[0].FormerAddrs = view.AddrList(old)
 	for i := range v.Nodes[1:] {
@@ -54,19 +54,19 @@ func moveNode1(v lab.View) (lab.View, lab.Event) {
 			w.Addr, w.SDown, w.Agree = old, true, 1
 		}
 	}
-	return v, lab.Event{Node: "node-1", Kind: lab.EventNewIP, Fields: map[string]string{"old": old, "addr": poolAddr(len(v.Nodes) + 1)}}
+	return v, view.Event{Node: "node-1", Kind: lab.EventNewIP, Fields: map[string]string{"old": old, "addr": poolAddr(len(v.Nodes) + 1)}}
 }
 
 func TestDeploymentScreens(t *testing.T) {
-	for kind, healthy := range map[string]func() lab.View{"sentinel": healthyView, "cluster": golden.ClusterView} {
+	for kind, healthy := range map[string]func() view.View{"sentinel": healthyView, "cluster": golden.ClusterView} {
 		for _, lang := range kit.Langs() {
 			text := kind + " zones=3 ips=changing orchestrator=yes"
 			t.Run(kind+"-"+string(lang), func(t *testing.T) {
 				v := healthy()
-				var due []lab.Event
+				var due []view.Event
 				for _, i := range []int{0, 3} { // zone-a
-					v.Nodes[i].State = lab.StateKilled
-					due = append(due, lab.Event{Node: v.Nodes[i].ID, Kind: view.EventRestartDue, Fields: map[string]string{"delay": "3s"}})
+					v.Nodes[i].State = view.StateKilled
+					due = append(due, view.Event{Node: v.Nodes[i].ID, Kind: view.EventRestartDue, Fields: map[string]string{"delay": "3s"}})
 				}
 				for i, n := range v.Nodes {
 					if n.MasterID == "node-1" {
@@ -84,32 +84,32 @@ func TestDeploymentScreens(t *testing.T) {
 // A sentinel keeps the entry of a replica's old address for ever, which misleads nobody once it has the new one too.
 func TestOldAddressCountsOnlyWithoutTheNewOne(t *testing.T) {
 	v, moved := moveNode1(afterFailoverView())
-	v.Nodes[0].State, v.Nodes[0].Role, v.Nodes[0].MasterID = lab.StateUp, lab.Replica, "node-2"
+	v.Nodes[0].State, v.Nodes[0].Role, v.Nodes[0].MasterID = view.StateUp, view.Replica, "node-2"
 	for i, n := range v.Nodes[3:] {
 		w := &n.Sentinel.Masters[0]
-		w.Addr, w.Replicas = poolAddr(2), []lab.SeenNode{{NodeID: "node-1", Addr: poolAddr(1)}}
+		w.Addr, w.Replicas = poolAddr(2), []view.SeenNode{{NodeID: "node-1", Addr: poolAddr(1)}}
 		if i > 0 {
-			w.Replicas = append(w.Replicas, lab.SeenNode{NodeID: "node-1", Addr: poolAddr(7)})
+			w.Replicas = append(w.Replicas, view.SeenNode{NodeID: "node-1", Addr: poolAddr(7)})
 		}
 	}
 	newDeploymentDriver(t, kit.En, "sentinel ips=own", v, moved).wantText("node-1 127.1.0.1 → 127.1.0.7", "still using the old IP: sentinel-1  ")
 }
 
 func TestPictureShowsTheDeployment(t *testing.T) {
-	rollout := lab.Event{Kind: view.EventRollout, Text: "the rolling update replaces node-3", Fields: map[string]string{"step": "replace"}}
-	for want, change := range map[string]func(*lab.View){
-		"20gb":        func(*lab.View) {},
-		"loading 42%": func(v *lab.View) { v.Nodes[1].LoadedPercent = 42 },
-		"sync 25%": func(v *lab.View) {
+	rollout := view.Event{Kind: view.EventRollout, Text: "the rolling update replaces node-3", Fields: map[string]string{"step": "replace"}}
+	for want, change := range map[string]func(*view.View){
+		"20gb":        func(*view.View) {},
+		"loading 42%": func(v *view.View) { v.Nodes[1].LoadedPercent = 42 },
+		"sync 25%": func(v *view.View) {
 			v.Nodes[1].LinkStatus, v.Nodes[1].SyncInProgress, v.Nodes[1].SyncedBytes = "down", true, 5<<30
 		},
-		"✗ no power":                         func(v *lab.View) { v.Nodes[2].State, v.Nodes[2].PoweredOff = lab.StateKilled, true },
-		"DNS node-1 stale → 127.1.0.9":       func(v *lab.View) { v.Nodes[0].DNS.Stale = "127.1.0.9" },
-		"────▶ node-1 + node-2 (replica)":    func(v *lab.View) { v.Endpoint = &view.EndpointView{Targets: []string{"node-1", "node-2"}} },
-		"╳ nowhere":                          func(v *lab.View) { v.Endpoint = &view.EndpointView{} },
-		"the rolling update replaces node-3": func(*lab.View) {},
-		"cut zone-a ⇄ node-2": func(v *lab.View) {
-			v.Faults = []lab.Fault{{Kind: "cut", From: "node-1", To: "node-2"}, {Kind: "cut", From: "sentinel-1", To: "node-2"}}
+		"✗ no power":                         func(v *view.View) { v.Nodes[2].State, v.Nodes[2].PoweredOff = view.StateKilled, true },
+		"DNS node-1 stale → 127.1.0.9":       func(v *view.View) { v.Nodes[0].DNS.Stale = "127.1.0.9" },
+		"────▶ node-1 + node-2 (replica)":    func(v *view.View) { v.Endpoint = &view.EndpointView{Targets: []string{"node-1", "node-2"}} },
+		"╳ nowhere":                          func(v *view.View) { v.Endpoint = &view.EndpointView{} },
+		"the rolling update replaces node-3": func(*view.View) {},
+		"cut zone-a ⇄ node-2": func(v *view.View) {
+			v.Faults = []view.Fault{{Kind: "cut", From: "node-1", To: "node-2"}, {Kind: "cut", From: "sentinel-1", To: "node-2"}}
 		},
 	} {
 		v := healthyView()
@@ -137,7 +137,7 @@ func TestMenuRunsDeploymentFaults(t *testing.T) {
 		"m p 1 enter": "power-off node-1",
 	} {
 		v := healthyView()
-		v.Nodes[2].State, v.Endpoint = lab.StateKilled, &view.EndpointView{}
+		v.Nodes[2].State, v.Endpoint = view.StateKilled, &view.EndpointView{}
 		d := newDeploymentDriver(t, kit.En, "sentinel zones=3 names=yes orchestrator=yes endpoint=master appendonly=yes", v)
 		calls := d.press("/f").press(strings.Fields(keys)...).s.Calls()
 		if _, err := lab.ParseCommand(want); calls[len(calls)-1] != "line "+want || err != nil {
@@ -162,8 +162,8 @@ func TestLargeClusterFitsThePage(t *testing.T) {
 	topology, _ := lab.ParseTopology(text) // the driver reports an error
 	v := topology.View()
 	for i, n := range v.Nodes {
-		if v.Nodes[i].State = lab.StateUp; strings.HasPrefix(n.Host, "zone-c/") {
-			v.Nodes[i].State = lab.StateKilled
+		if v.Nodes[i].State = view.StateUp; strings.HasPrefix(n.Host, "zone-c/") {
+			v.Nodes[i].State = view.StateKilled
 		}
 	}
 	d := newDeploymentDriver(t, kit.En, text, v)

@@ -8,7 +8,7 @@ import (
 	"github.com/charmbracelet/bubbles/key"
 	tea "github.com/charmbracelet/bubbletea"
 
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/i18n"
 	"redislab/tui/internal/step"
 	"redislab/tui/lanes"
@@ -29,7 +29,7 @@ type beatTickMsg struct{}
 
 // replayFrame is what all parts show during one beat.
 type replayFrame struct {
-	view         lab.View
+	view         view.View
 	lastEventSeq uint64 // of the last event
 	election     lanes.Election
 }
@@ -56,7 +56,7 @@ func (r *electionReplay) holdsLab() bool { return r.showsFrame && !r.skipped }
 type replayDirector struct {
 	electionReplay
 	beforePromotion  replayFrame   // the latest frame in which no replica was promoted
-	prevView         lab.View      // the view before the present one
+	prevView         view.View     // the view before the present one
 	timeoutFrames    []replayFrame // while the timeout ran
 	ticking          bool
 	slowedClock      bool      // it has changed the clock's speed
@@ -118,7 +118,7 @@ func (m *stageModel) updateReplay(first bool) tea.Cmd {
 }
 
 // failoverToShow returns the latest failover, or the one that is being shown.
-func (m *stageModel) failoverToShow() (f lab.Failover, ok bool) {
+func (m *stageModel) failoverToShow() (f view.Failover, ok bool) {
 	for _, f = range m.seen.failovers() {
 		if ok = true; m.replay.showsFrame && f.Master == m.replay.master && failoverStart(f).Equal(m.replay.startedAt) {
 			break
@@ -128,9 +128,9 @@ func (m *stageModel) failoverToShow() (f lab.Failover, ok bool) {
 }
 
 // promotedSince reports whether a node that was a running replica is a master now.
-func promotedSince(before, now lab.View) bool {
-	return slices.ContainsFunc(now.Nodes, func(n lab.NodeView) bool {
-		return n.Role == lab.Master && slices.ContainsFunc(before.Nodes, func(o lab.NodeView) bool { return o.ID == n.ID && o.Role == lab.Replica && !o.Ended() })
+func promotedSince(before, now view.View) bool {
+	return slices.ContainsFunc(now.Nodes, func(n view.NodeView) bool {
+		return n.Role == view.Master && slices.ContainsFunc(before.Nodes, func(o view.NodeView) bool { return o.ID == n.ID && o.Role == view.Replica && !o.Ended() })
 	})
 }
 
@@ -145,7 +145,7 @@ func (m *stageModel) frameOf(i int, present replayFrame) replayFrame {
 		f = d.beforePromotion
 	}
 	b := e.Beats[i]
-	if i > 0 && e.HasPromoted() && e.ClientAffected && b.Name != lab.StageWrites { // clients have a beat of their own
+	if i > 0 && e.HasPromoted() && e.ClientAffected && b.Name != view.StageWrites { // clients have a beat of their own
 		last := d.frames[i-1]
 		if !d.showsFrame && i == d.frameIndex+1 { // the present was on the screen, and an outage must not get shorter
 			last.view = d.prevView

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/event"
 	"redislab/tui/i18n"
 	"redislab/tui/widget"
@@ -20,13 +21,13 @@ const (
 
 // timeline holds the latest events.
 type timeline struct {
-	events            []lab.Event
-	droppedCount      int         // number of older events that were dropped
-	oldFailoverEvents []lab.Event // those of them that failovers are read from
+	events            []view.Event
+	droppedCount      int          // number of older events that were dropped
+	oldFailoverEvents []view.Event // those of them that failovers are read from
 }
 
 // add appends an event and reports whether it was new. Each view comes with all events so far.
-func (t *timeline) add(e lab.Event) bool {
+func (t *timeline) add(e view.Event) bool {
 	if n := len(t.events); n > 0 && e.Seq <= t.events[n-1].Seq {
 		return false
 	}
@@ -70,7 +71,7 @@ func (m *eventsModel) eventBody(w, h int) panelBody {
 }
 
 // eventDetails returns an event with all its fields, on as many lines as it needs.
-func (m *eventsModel) eventDetails(e lab.Event, node, w int) []string {
+func (m *eventsModel) eventDetails(e view.Event, node, w int) []string {
 	line := m.eventLine(e, node)
 	lines, more := widget.WrapLines(line, w), maps.Clone(e.Fields)
 	maps.DeleteFunc(more, func(_, value string) bool { return value == "" || strings.Contains(line, value) })
@@ -80,7 +81,7 @@ func (m *eventsModel) eventDetails(e lab.Event, node, w int) []string {
 	return append(lines, widget.Indent("    ", widget.WrapStyled(m.common.Theme.Faint, m.seen.replaceRunIDs(formatFields(more)), max(1, w-4)))...)
 }
 
-func (m *eventsModel) eventLine(e lab.Event, node int) string {
+func (m *eventsModel) eventLine(e view.Event, node int) string {
 	t := m.common.Theme
 	at := fmt.Sprintf("%+8.3fs", e.At.Sub(m.seen.startTime).Seconds())
 	kind, text := e.Kind, e.In(m.common.Lang)

@@ -7,7 +7,9 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/clock"
 	"redislab/lab/inproc"
+	"redislab/lab/view"
 	"redislab/node/event"
 	"redislab/tui/golden"
 	"redislab/tui/page"
@@ -20,10 +22,10 @@ func TestTimelineForgetsTheOldest(t *testing.T) {
 	m.panel.toggle(eventList)
 	seq := 0
 	come := func(n int) string {
-		var es []lab.Event
+		var es []view.Event
 		for range n {
 			seq++
-			es = append(es, lab.Event{Seq: uint64(seq), Kind: "k", Text: fmt.Sprintf("event-%d.", seq)})
+			es = append(es, view.Event{Seq: uint64(seq), Kind: "k", Text: fmt.Sprintf("event-%d.", seq)})
 		}
 		m.panel.keepEventsInPlace(m.seen.addEvents(append(es, es...))) // duplicates must not count twice
 		_, body := m.panelContent()
@@ -72,9 +74,9 @@ func TestEventsInChinese(t *testing.T) {
 // A failover still counts when its events have left the list.
 func TestOldFailoversStillCount(t *testing.T) {
 	m := New(page.NewCommon(golden.PlainTheme(), kit.En), oneStepVisit(), nil, nil)
-	events := []lab.Event{{Seq: 1, Node: "node-4", Kind: event.ClusterElection, Fields: map[string]string{"master": "node-1"}}, {Seq: 2, Node: "node-4", Kind: event.ClusterWon}}
+	events := []view.Event{{Seq: 1, Node: "node-4", Kind: event.ClusterElection, Fields: map[string]string{"master": "node-1"}}, {Seq: 2, Node: "node-4", Kind: event.ClusterWon}}
 	for range maxEvents {
-		events = append(events, lab.Event{Seq: uint64(len(events) + 1), Kind: event.LinkFailed})
+		events = append(events, view.Event{Seq: uint64(len(events) + 1), Kind: event.LinkFailed})
 	}
 	if m.seen.addEvents(events); m.seen.timeline.droppedCount != 2 || m.seen.failoverCount() != 1 {
 		t.Errorf("after %d events were dropped, %d failovers count, want 2 and 1", m.seen.timeline.droppedCount, m.seen.failoverCount())
@@ -85,8 +87,8 @@ func TestOldFailoversStillCount(t *testing.T) {
 func TestStaleViewIsDropped(t *testing.T) {
 	m := New(page.NewCommon(golden.PlainTheme(), kit.En), oneStepVisit(), nil, nil)
 	m.run.session = clocklessSession{}
-	events := []lab.Event{{Seq: 1}, {Seq: 2}, {Seq: 3}}
-	for _, v := range []lab.View{{Seq: 2}, {Seq: 1}} {
+	events := []view.Event{{Seq: 1}, {Seq: 2}, {Seq: 3}}
+	for _, v := range []view.View{{Seq: 2}, {Seq: 1}} {
 		m.handleView(viewMsg{view: v, events: v.Reflected(events)})
 	}
 	if m.seen.view.Seq != 2 || len(m.seen.timeline.events) != 2 {
@@ -96,7 +98,7 @@ func TestStaleViewIsDropped(t *testing.T) {
 
 type clocklessSession struct{ Session }
 
-func (clocklessSession) Clock() (lab.ControlClock, bool) { return nil, false }
+func (clocklessSession) Clock() (clock.Control, bool) { return nil, false }
 
 func oneStepVisit() page.Visit {
 	return page.Visit{Lesson: kit.Exercise{Topology: lab.Single, Steps: make([]kit.Step, 1)}}

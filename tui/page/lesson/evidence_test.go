@@ -13,8 +13,9 @@ import (
 	"redislab/exercises"
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
-	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
+	"redislab/lab/view"
 	"redislab/node/testset"
 	"redislab/tui/golden"
 	"redislab/tui/i18n"
@@ -74,7 +75,7 @@ func startLessonReaderIn(t *testing.T, ex kit.Exercise, mode kit.Mode) *lessonRe
 	return startLessonReaderOn(t, ex, mode, inproc.Sim())
 }
 
-func startLessonReaderOn(t testing.TB, ex kit.Exercise, mode kit.Mode, b lab.Backend) *lessonReader {
+func startLessonReaderOn(t testing.TB, ex kit.Exercise, mode kit.Mode, b backend.Backend) *lessonReader {
 	if len(kit.Missing(ex, b)) > 0 {
 		t.Skip("the lesson doesn't run in simulated time")
 	}
@@ -187,7 +188,7 @@ func (r *lessonReader) wantSamePlaces(screen []string) error {
 func (r *lessonReader) wantFaults(screen []string) error {
 	picture, l := r.picture(screen), r.session.Lab()
 	for _, n := range l.Nodes() {
-		sign, isDown := map[lab.NodeState]string{lab.StateKilled: "✗", lab.StatePaused: "‖", lab.StateStopped: "■"}[n.State()]
+		sign, isDown := map[view.NodeState]string{view.StateKilled: "✗", view.StatePaused: "‖", view.StateStopped: "■"}[n.State()]
 		if isDown && (!strings.Contains(picture, sign) || !strings.Contains(picture, n.ID())) {
 			return fmt.Errorf("the picture doesn't show that %s is %s", n.ID(), n.State())
 		}

@@ -3,7 +3,7 @@ package lesson
 import (
 	tea "github.com/charmbracelet/bubbletea"
 
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/internal/diagnosis"
 	"redislab/tui/internal/transcript"
 )
@@ -21,8 +21,8 @@ func (m *Model) SkipReplay() {
 
 // Frame is what the panes say at one moment, whatever the layout.
 type Frame struct {
-	View                        lab.View
-	LastEvent                   lab.Event
+	View                        view.View
+	LastEvent                   view.Event
 	Title, Status               string // the title of the pane with the failovers
 	Failovers, Program, Picture []string
 }

@@ -10,6 +10,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/netfault/rule"
+	"redislab/lab/view"
 	"redislab/tui/i18n"
 	"redislab/tui/topo"
 )
@@ -117,7 +118,7 @@ func (m *menusModel) askNode(f faultMenuItem, next func(name string) tea.Cmd) te
 	}
 	var nodes, groups []choice
 	for _, n := range m.step.namedNodes() {
-		if f.Menu.SkipsSentinels && n.Role == lab.SentinelRole {
+		if f.Menu.SkipsSentinels && n.Role == view.SentinelRole {
 			continue
 		}
 		c, state := choiceOf(n.ID, ""), i18n.NodeStateNames[n.State].In(lang)
@@ -125,9 +126,9 @@ func (m *menusModel) askNode(f faultMenuItem, next func(name string) tea.Cmd) te
 		case m.step.HidesState():
 		case !f.canApply(n):
 			c.whyNot = state
-		case n.State != lab.StateUp:
+		case n.State != view.StateUp:
 			c.note = state
-		case n.Role == lab.Master:
+		case n.Role == view.Master:
 			c.note = i18n.MasterMark.In(lang)
 		}
 		nodes = append(nodes, c)
@@ -230,7 +231,7 @@ func (m *menusModel) askTrafficClass(f faultMenuItem, ends [2]string, line strin
 		return m.injectFault(line)
 	}
 	lang := m.common.Lang
-	names := map[lab.Class]string{lab.ReplicationLink: i18n.TrafficReplication.In(lang), lab.SentinelLink: i18n.TrafficSentinel.In(lang), lab.BusLink: i18n.TrafficBus.In(lang)}
+	names := map[view.Class]string{view.ReplicationLink: i18n.TrafficReplication.In(lang), view.SentinelLink: i18n.TrafficSentinel.In(lang), view.BusLink: i18n.TrafficBus.In(lang)}
 	choices := []choice{{label: i18n.TrafficAll.In(lang), pick: m.runs(line)}}
 	for _, c := range between {
 		choices = append(choices, choice{label: names[c], pick: m.runs(line + " " + string(c))})
@@ -247,15 +248,15 @@ func (m *menusModel) askTrafficClass(f faultMenuItem, ends [2]string, line strin
 
 // trafficClasses lists the kinds of traffic between two ends. Any two nodes of a cluster may replicate each other, and all are on
 // its bus. With sentinels, a node that keeps data has links to replicas or its master, and to the sentinels.
-func (m *menusModel) trafficClasses(ends [2]string) []lab.Class {
+func (m *menusModel) trafficClasses(ends [2]string) []view.Class {
 	switch {
 	case slices.Contains(ends[:], lab.ClientEnd) || slices.Contains(ends[:], endpointName):
 		return nil
 	case m.seen.inCluster():
-		return []lab.Class{lab.ReplicationLink, lab.BusLink}
+		return []view.Class{view.ReplicationLink, view.BusLink}
 	case m.seen.hasSentinels() && slices.Contains(ends[:], rule.AnyNode) &&
 		!slices.ContainsFunc(ends[:], m.seen.isSentinel):
-		return []lab.Class{lab.ReplicationLink, lab.SentinelLink}
+		return []view.Class{view.ReplicationLink, view.SentinelLink}
 	}
 	return nil
 }
@@ -297,7 +298,7 @@ func (m *menusModel) injectFault(line string) tea.Cmd {
 }
 
 // canApply reports whether the node's state allows the fault. A hidden state allows all.
-func (f faultMenuItem) canApply(n lab.NodeView) bool {
+func (f faultMenuItem) canApply(n view.NodeView) bool {
 	return f.Menu.States == nil || n.State == "" || slices.Contains(f.Menu.States, n.State)
 }
 
@@ -377,7 +378,7 @@ func (m *menusModel) openFaultsOf(n *lab.Node) {
 		if f.target != onNothing {
 			f.Name, f.label, f.target = f.Name+" "+n.ID(), f.label+" "+n.ID(), onNothing
 		}
-		if !f.canApply(lab.NodeView{State: n.State()}) && !m.step.HidesState() {
+		if !f.canApply(view.NodeView{State: n.State()}) && !m.step.HidesState() {
 			f.disabledReason = i18n.NodeStateNames[n.State()].In(lang)
 		}
 	}

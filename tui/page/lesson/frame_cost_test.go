@@ -15,7 +15,7 @@ import (
 
 	"redislab/exercises/documents"
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/tui/page"
 	"redislab/tui/page/lesson"
@@ -51,7 +51,7 @@ func (d learnerData) store(r *lessonReader) bool {
 // compareFrames takes a lesson without and with the data, side by side. After each step, it compares the cost of their
 // frames at two sizes, and returns the highest ratio.
 func compareFrames(
-	t testing.TB, ex kit.Exercise, backend func() lab.Backend, data learnerData, cost frameCost,
+	t testing.TB, ex kit.Exercise, backend func() backend.Backend, data learnerData, cost frameCost,
 ) float64 {
 	empty, full := startLessonReaderOn(t, ex, kit.Do, backend()), startLessonReaderOn(t, ex, kit.Do, backend())
 	worst, isStored := 0.0, false
@@ -96,7 +96,7 @@ func timeTakenBy(draw func() string) float64 {
 }
 
 func TestAFrameDoesNotGrowWithTheData(t *testing.T) {
-	single, sim := documents.Lessons()[0], func() lab.Backend { return inproc.Sim() }
+	single, sim := documents.Lessons()[0], func() backend.Backend { return inproc.Sim() }
 	for _, data := range []learnerData{{keys: 10_000}, {valueBytes: 1 << 20}} {
 		inproc.Bubble(t, func(t *testing.T) {
 			ratio := compareFrames(t, single, sim, data, frameCost{bytesAllocatedBy, 3})
@@ -109,7 +109,7 @@ func TestAFrameDoesNotGrowWithTheData(t *testing.T) {
 
 // BenchmarkFrameWithData reports how much slower the frames of each hands-on lab get with much data, at worst.
 func BenchmarkFrameWithData(b *testing.B) {
-	realTime := func() lab.Backend { return inproc.New() }
+	realTime := func() backend.Backend { return inproc.New() }
 	for _, ex := range documents.Lessons() {
 		b.Run(ex.ID, func(b *testing.B) {
 			worst := 0.0

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // The generated learner judges with this file's own reading of the nodes, which shares nothing with the checks.
@@ -31,7 +32,7 @@ func readFacts(ctx context.Context, l *lab.Lab) facts {
 		byAddr[n.Addr()] = n.ID()
 	}
 	for _, n := range l.Nodes() {
-		if n.State() == lab.StateUp {
+		if n.State() == view.StateUp {
 			all[n.ID()] = readNodeFacts(ctx, n, byAddr)
 		}
 	}
@@ -112,7 +113,7 @@ func (f facts) serves(keys ...string) bool {
 		slots += f[id].slots
 		keys = slices.DeleteFunc(keys, func(key string) bool { return f[id].data[key] != "" })
 	}
-	return slots == lab.SlotCount && len(keys) == 0
+	return slots == view.SlotCount && len(keys) == 0
 }
 
 // monitored returns the running master that all three sentinels name, or "".

@@ -15,6 +15,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/tui/golden"
 	"redislab/tui/internal/kept"
@@ -29,7 +30,7 @@ type wanderer struct {
 	seed    uint
 	rand    *rand.Rand
 	labs    *session.Registry
-	backend func() lab.Backend
+	backend func() backend.Backend
 	history *kept.History // nil for the tour, which repeats its steps
 	answers kit.Answers   // of an undisturbed run
 
@@ -52,7 +53,7 @@ func wander(t *testing.T, ex kit.Exercise, seed uint64, body func(*wanderer)) {
 		w := &wanderer{seed: uint(seed), rand: rand.New(rand.NewPCG(seed, 0)), labs: session.NewRegistry()}
 		w.learner = &learner{t: t, ex: ex, rec: &recorder{}, msgs: make(chan tea.Msg), openAt: w.open}
 		w.history = kept.In(t.TempDir(), []string{"redis", "inproc"}[seed%2]).Of(ex.ID)
-		w.backend = func() lab.Backend {
+		w.backend = func() backend.Backend {
 			b := next
 			next = nil
 			if b == nil {

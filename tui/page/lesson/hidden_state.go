@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/i18n"
 	"redislab/tui/page"
 	"redislab/tui/widget"
@@ -28,15 +28,15 @@ func (m *Model) closeStateViews() {
 }
 
 // namedNodes returns the nodes for the prompt and the menus. While their state is hidden, they have none.
-func (m *stepModel) namedNodes() []lab.NodeView {
+func (m *stepModel) namedNodes() []view.NodeView {
 	nodes := m.seen.view.Nodes
 	if !m.HidesState() {
 		return nodes
 	}
-	named := make([]lab.NodeView, len(nodes))
+	named := make([]view.NodeView, len(nodes))
 	for i, n := range nodes {
-		named[i] = lab.NodeView{ID: n.ID, Addr: n.Addr}
-		if n.Role == lab.SentinelRole {
+		named[i] = view.NodeView{ID: n.ID, Addr: n.Addr}
+		if n.Role == view.SentinelRole {
 			named[i].Role = n.Role
 		}
 	}

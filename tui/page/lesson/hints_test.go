@@ -7,7 +7,7 @@ import (
 
 	"redislab/exercises"
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/golden"
 	"redislab/tui/page/lesson/fake"
 	"redislab/tui/state"
@@ -43,7 +43,7 @@ func TestChallengeScreens(t *testing.T) {
 
 // The commands to type come after the last hint, and only when the learner asks for them.
 func TestHintsComeOneByOne(t *testing.T) {
-	d := newDriverOf(t, challengeExercise(), kit.Watch, kit.En, 80, 40, func(s *fake.Session) { s.LabView = lab.View{} }).start()
+	d := newDriverOf(t, challengeExercise(), kit.Watch, kit.En, 80, 40, func(s *fake.Session) { s.LabView = view.View{} }).start()
 	const cure = "SET city Paris"
 	for _, told := range []string{"/i gives a hint", "Look at the door.", "Find the key."} {
 		d.wantText(told)
@@ -93,14 +93,14 @@ func TestAttemptsAreRecorded(t *testing.T) {
 
 // Hints and failed attempts still count after the step is restarted.
 func TestResetKeepsPenalties(t *testing.T) {
-	d := newDriverOf(t, challengeExercise(), kit.Do, kit.En, 80, 40, func(s *fake.Session) { s.LabView = lab.View{} }).start()
+	d := newDriverOf(t, challengeExercise(), kit.Do, kit.En, 80, 40, func(s *fake.Session) { s.LabView = view.View{} }).start()
 	d.press("/i", "/r", "enter", "enter")
 	d.wantText("85 of 100 points")
 }
 
 // Who leaves a challenge after a hint and comes back still knows the hint.
 func TestReopeningKeepsPenalties(t *testing.T) {
-	d := newDriverOf(t, challengeExercise(), kit.Do, kit.En, 80, 40, func(s *fake.Session) { s.LabView = lab.View{} }).start()
+	d := newDriverOf(t, challengeExercise(), kit.Do, kit.En, 80, 40, func(s *fake.Session) { s.LabView = view.View{} }).start()
 	d.s.FailCheck(0, "closed")
 	d.press("/i", "enter", "/q", "y")
 	d.s.FixChecks()
@@ -114,7 +114,7 @@ func TestReopeningKeepsPenalties(t *testing.T) {
 
 // A command may begin with the key for hints.
 func TestTypedCommandDoesNotRequestHint(t *testing.T) {
-	d := newDriverOf(t, challengeExercise(), kit.Do, kit.En, 80, 40, func(s *fake.Session) { s.LabView = lab.View{} }).start()
+	d := newDriverOf(t, challengeExercise(), kit.Do, kit.En, 80, 40, func(s *fake.Session) { s.LabView = view.View{} }).start()
 	d.press("i", "n", "f").wantText("> inf")
 	d.press("esc", "enter").wantText("100 of 100 points", "hints: 0")
 	if s := d.rec.sums(); s.Hints != 0 {
@@ -123,7 +123,7 @@ func TestTypedCommandDoesNotRequestHint(t *testing.T) {
 }
 
 func TestFailedFixesCostPoints(t *testing.T) {
-	d := newDriverOf(t, challengeExercise(), kit.Do, kit.En, 80, 40, func(s *fake.Session) { s.LabView = lab.View{} }).start()
+	d := newDriverOf(t, challengeExercise(), kit.Do, kit.En, 80, 40, func(s *fake.Session) { s.LabView = view.View{} }).start()
 	d.s.FailCheck(0, "closed")
 	d.press("enter")
 	d.s.FixChecks()
@@ -136,7 +136,7 @@ func TestGoalOnly(t *testing.T) {
 	ex := challengeExercise()
 	ex.Challenge = false
 	for lang, want := range map[kit.Lang][]string{kit.En: {"Your goal:", "A replica copies"}, kit.Zh: {"你的目标：", "副本复制它的"}} {
-		d := newDriverOf(t, ex, kit.Goal, lang, 80, 24, func(s *fake.Session) { s.LabView = lab.View{} }).start()
+		d := newDriverOf(t, ex, kit.Goal, lang, 80, 24, func(s *fake.Session) { s.LabView = view.View{} }).start()
 		d.wantText(want[0], want[1], ex.Steps[0].Checks[0].Name.In(lang))
 		golden.CompareScreen(t, "goal-"+string(lang), d.m.View(), 80, 24)
 		for range 3 { // the lines to try, and two hints

@@ -7,7 +7,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // inboxBatch is what has arrived since the page last looked.
@@ -29,7 +29,7 @@ func (b *inbox) addProgress(p kit.Progress) {
 	b.update(func() { b.batch.progress = append(b.batch.progress, p) })
 }
 
-func (b *inbox) watchEvents(events <-chan lab.Event) {
+func (b *inbox) watchEvents(events <-chan view.Event) {
 	for range events {
 		b.update(func() { b.batch.hasEvents = true })
 	}

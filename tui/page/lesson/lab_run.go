@@ -13,6 +13,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/clock"
 	"redislab/tui/i18n"
 	"redislab/tui/internal/kept"
 	"redislab/tui/page"
@@ -174,7 +175,7 @@ func (r *labRun) lab() *lab.Lab {
 }
 
 // clock returns the lab's clock, if a lab runs and its clock can be controlled.
-func (r *labRun) clock() (lab.ControlClock, bool) {
+func (r *labRun) clock() (clock.Control, bool) {
 	if r.session == nil {
 		return nil, false
 	}

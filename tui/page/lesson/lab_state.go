@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 	"redislab/tui/flow"
 	"redislab/tui/topo"
 )
@@ -13,7 +15,7 @@ import (
 // labState is what the page has seen of the lab. All parts read the same one, so that all parts show the same moment.
 type labState struct {
 	topologySpec lab.Topology // the lesson's topology
-	view         lab.View
+	view         view.View
 	title        playgroundTitle
 	timeline     timeline
 	headlines    headlines
@@ -28,7 +30,7 @@ func (s *labState) reset(topology lab.Topology) {
 }
 
 // addView takes a view with its events, unless a later view has overtaken it. It returns how many old events it dropped.
-func (s *labState) addView(v lab.View, events []lab.Event) (dropped int) {
+func (s *labState) addView(v view.View, events []view.Event) (dropped int) {
 	if v.Seq > 0 && (v.Seq < s.view.Seq || v.At.Before(s.view.At)) {
 		return 0
 	}
@@ -43,7 +45,7 @@ func (s *labState) addView(v lab.View, events []lab.Event) (dropped int) {
 func (s *labState) at(f replayFrame) *labState {
 	then := *s
 	then.view, then.headlines = f.view, s.headlines.upTo(f.lastEventSeq)
-	if i := slices.IndexFunc(s.timeline.events, func(e lab.Event) bool { return e.Seq > f.lastEventSeq }); i >= 0 {
+	if i := slices.IndexFunc(s.timeline.events, func(e view.Event) bool { return e.Seq > f.lastEventSeq }); i >= 0 {
 		then.timeline.events = s.timeline.events[:i]
 	}
 	return &then
@@ -52,7 +54,7 @@ func (s *labState) at(f replayFrame) *labState {
 func (s *labState) isResharding() bool { return s.picture.IsResharding(s.view) }
 
 // addEvents adds events to the timeline, and returns how many old ones it dropped.
-func (s *labState) addEvents(events []lab.Event) int {
+func (s *labState) addEvents(events []view.Event) int {
 	for _, e := range events {
 		if !s.timeline.add(e) {
 			continue
@@ -68,7 +70,7 @@ func (s *labState) addEvents(events []lab.Event) int {
 // keepLastKnown returns the view with the last known state of ended nodes. The lab only knows their planned role. But a
 // promoted replica that died was a master, and events and other sentinels still refer to a dead sentinel by its run ID.
 // A node whose files the lab has reset has no past.
-func keepLastKnown(v, before lab.View) lab.View {
+func keepLastKnown(v, before view.View) view.View {
 	for i := range v.Nodes {
 		n := &v.Nodes[i]
 		if old := before.Node(n.ID); n.Ended() && !n.Unstarted && old.ID != "" {
@@ -84,12 +86,12 @@ func keepLastKnown(v, before lab.View) lab.View {
 
 // hasSentinels reports whether the lesson has sentinels.
 func (s *labState) hasSentinels() bool {
-	return slices.ContainsFunc(s.topologySpec.Nodes, func(n lab.NodeSpec) bool { return n.Sentinel })
+	return slices.ContainsFunc(s.topologySpec.Nodes, func(n backend.NodeSpec) bool { return n.Sentinel })
 }
 
 // inCluster reports whether the lesson has a cluster.
 func (s *labState) inCluster() bool {
-	return slices.ContainsFunc(s.topologySpec.Nodes, func(n lab.NodeSpec) bool { return n.Cluster })
+	return slices.ContainsFunc(s.topologySpec.Nodes, func(n backend.NodeSpec) bool { return n.Cluster })
 }
 
 // hasAutoFailover reports whether sentinels or the cluster replace a failed master.
@@ -97,24 +99,24 @@ func (s *labState) hasAutoFailover() bool { return s.hasSentinels() || s.inClust
 
 // hasReplicas reports whether any node of the lesson is a replica.
 func (s *labState) hasReplicas() bool {
-	follows := func(n lab.NodeSpec) bool { return n.Follows != "" }
-	return slices.ContainsFunc(s.topologySpec.Nodes, follows) || slices.ContainsFunc(s.view.Nodes, func(n lab.NodeView) bool { return n.MasterID != "" })
+	follows := func(n backend.NodeSpec) bool { return n.Follows != "" }
+	return slices.ContainsFunc(s.topologySpec.Nodes, follows) || slices.ContainsFunc(s.view.Nodes, func(n view.NodeView) bool { return n.MasterID != "" })
 }
 
 // hasDisconnectedReplica reports whether a replica has no link to its master although the master is up.
 func (s *labState) hasDisconnectedReplica() bool {
-	return slices.ContainsFunc(s.view.Nodes, func(n lab.NodeView) bool {
-		return n.Role == lab.Replica && n.State == lab.StateUp && n.LinkStatus == "down" && s.view.Node(n.MasterID).State == lab.StateUp
+	return slices.ContainsFunc(s.view.Nodes, func(n view.NodeView) bool {
+		return n.Role == view.Replica && n.State == view.StateUp && n.LinkStatus == "down" && s.view.Node(n.MasterID).State == view.StateUp
 	})
 }
 
 // usesSetting reports whether any node has a deployment setting.
 func (s *labState) usesSetting(name string) bool {
-	return slices.ContainsFunc(s.topologySpec.Nodes, func(n lab.NodeSpec) bool { return n.Uses(name) })
+	return slices.ContainsFunc(s.topologySpec.Nodes, func(n backend.NodeSpec) bool { return n.Uses(name) })
 }
 
 func (s *labState) isSentinel(id string) bool {
-	return s.view.Node(id).Role == lab.SentinelRole
+	return s.view.Node(id).Role == view.SentinelRole
 }
 
 func (s *labState) zoneNames() (names []string) {
@@ -130,20 +132,20 @@ func (s *labState) zoneNames() (names []string) {
 func (s *labState) masterFailing() bool { return len(s.view.Suspects()) > 0 }
 
 // failovers returns the failovers in the events, of all watched masters and of the cluster, in order of time.
-func (s *labState) failovers() []lab.Failover {
+func (s *labState) failovers() []view.Failover {
 	events := s.timeline.events
 	if len(s.timeline.oldFailoverEvents) > 0 {
 		events = slices.Concat(s.timeline.oldFailoverEvents, events)
 	}
-	all := lab.Elections(events)
+	all := view.Elections(events)
 	for _, k := range s.view.Watched() {
-		all = append(all, lab.Failovers(events, k.Name)...)
+		all = append(all, view.Failovers(events, k.Name)...)
 	}
-	slices.SortStableFunc(all, func(a, b lab.Failover) int { return failoverStart(a).Compare(failoverStart(b)) })
+	slices.SortStableFunc(all, func(a, b view.Failover) int { return failoverStart(a).Compare(failoverStart(b)) })
 	return all
 }
 
-func failoverStart(f lab.Failover) time.Time {
+func failoverStart(f view.Failover) time.Time {
 	if len(f.Stages) == 0 {
 		return time.Time{}
 	}
@@ -152,7 +154,7 @@ func failoverStart(f lab.Failover) time.Time {
 
 // failoverCount returns how many failovers took place. One that is under way or came to nothing is listed, but does not count.
 func (s *labState) failoverCount() int {
-	return len(slices.DeleteFunc(s.failovers(), func(f lab.Failover) bool { return !f.Replaced() }))
+	return len(slices.DeleteFunc(s.failovers(), func(f view.Failover) bool { return !f.Replaced() }))
 }
 
 // runIDPattern matches a run ID, which Redis gives itself. Nobody can tell two of them apart.

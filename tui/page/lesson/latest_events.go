@@ -9,6 +9,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/event"
 	"redislab/tui/i18n"
 	"redislab/tui/internal/transcript"
@@ -32,7 +33,7 @@ type headline struct {
 type headlines []headline
 
 // with returns the list with an event added, unless that isn't worth telling or only repeats the latest news.
-func (all headlines) with(e lab.Event, v lab.View) headlines {
+func (all headlines) with(e view.Event, v view.View) headlines {
 	text, tone := labNews(e)
 	if text.En == "" {
 		text, tone = nodeNews(e, v)
@@ -57,7 +58,7 @@ func (all headlines) upTo(seq uint64) headlines {
 }
 
 // labNews words what the lab has done. It returns no text for other events.
-func labNews(e lab.Event) (kit.Text, transcript.Tone) {
+func labNews(e view.Event) (kit.Text, transcript.Tone) {
 	switch e.Kind {
 	case lab.EventStarted:
 		return i18n.Format(i18n.EventStartedFmt, e.Node), transcript.Plain
@@ -72,7 +73,7 @@ func labNews(e lab.Event) (kit.Text, transcript.Tone) {
 }
 
 // nodeNews words the turns of a failover, which several nodes may report. It returns no text for other events.
-func nodeNews(e lab.Event, v lab.View) (kit.Text, transcript.Tone) {
+func nodeNews(e view.Event, v view.View) (kit.Text, transcript.Tone) {
 	fields := e.Fields
 	switch {
 	case e.Kind == lab.EventSentinel:
@@ -104,18 +105,18 @@ func ofShard(shard string, news kit.Text) kit.Text {
 }
 
 // isPromotion reports whether a replica has become a master. A real server says so only in its log's own words.
-func isPromotion(e lab.Event) bool {
+func isPromotion(e view.Event) bool {
 	if e.Kind == event.Role {
-		return e.Fields["role"] == string(lab.Master) || strings.Contains(e.Text, "MODE enabled")
+		return e.Fields["role"] == string(view.Master) || strings.Contains(e.Text, "MODE enabled")
 	}
 	return e.Kind == event.ClusterWon
 }
 
 // sentinelNews words a sentinel's event about a master.
-func sentinelNews(e lab.Event, master string) (kit.Text, transcript.Tone) {
+func sentinelNews(e view.Event, master string) (kit.Text, transcript.Tone) {
 	name := e.Fields["name"]
 	switch {
-	case e.Fields["role"] != string(lab.Master):
+	case e.Fields["role"] != string(view.Master):
 	case name == event.SDown:
 		return i18n.Format(i18n.EventSuspectsFmt, e.Node, master), transcript.Plain
 	case name == event.ODown:

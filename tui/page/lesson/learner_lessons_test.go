@@ -14,7 +14,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
 	"redislab/exercises/walkthrough"
-	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/lab/proc"
 	"redislab/node/testset"
@@ -37,7 +37,7 @@ func walkOf(ex kit.Exercise) *walkthrough.Document {
 
 // finishLesson takes a lesson in a subtest, in simulated time. One lesson needs a real server.
 func finishLesson(t *testing.T, ex kit.Exercise, h habits) {
-	if slices.Contains(ex.Needs, lab.CanRealRedis) {
+	if slices.Contains(ex.Needs, backend.CanRealRedis) {
 		return
 	}
 	t.Run(h.name+"/"+ex.ID, func(t *testing.T) {
@@ -127,7 +127,7 @@ func TestLessonsCanBeFinishedOnARealServer(t *testing.T) {
 	testset.Release.Only(t)
 	testset.Peer(t, "redis-server")
 	for _, ex := range guidedLessons() {
-		if ex.ID != exercises.TourID && !slices.Contains(ex.Needs, lab.CanRealRedis) {
+		if ex.ID != exercises.TourID && !slices.Contains(ex.Needs, backend.CanRealRedis) {
 			continue
 		}
 		for name, way := range map[string]way{"enter": byEnter, "typing": byTyping} {

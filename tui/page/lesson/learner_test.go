@@ -14,7 +14,7 @@ import (
 
 	"redislab/exercises/course"
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/tui/console"
 	"redislab/tui/golden"
 	"redislab/tui/i18n"
@@ -69,7 +69,7 @@ type learner struct {
 	usedPrompt  bool              // although they prefer that client
 }
 
-func startLearner(t *testing.T, ex kit.Exercise, route *course.Course, h habits, b lab.Backend) *learner {
+func startLearner(t *testing.T, ex kit.Exercise, route *course.Course, h habits, b backend.Backend) *learner {
 	c := page.NewCommon(golden.PlainTheme(), h.lang)
 	c.SetSize(h.width, h.height)
 	c.Mode = h.mode

@@ -15,6 +15,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/lab/clock"
+	"redislab/lab/view"
 	"redislab/tui/golden"
 	"redislab/tui/page"
 	"redislab/tui/page/lesson"
@@ -66,18 +67,18 @@ const proseEn = "A replica copies its master. By default it refuses every write 
 	"**one** place where data changes. Try it."
 const proseZh = "副本复制它的 master。默认情况下，它用错误 `READONLY` 拒绝客户端的所有写入，因此数据只在**一个**地方改变。试一试。"
 
-func sampleView() lab.View {
-	return lab.View{Nodes: []lab.NodeView{
-		{ID: "node-1", Addr: "127.0.0.1:7001", Role: "master", State: lab.StateUp, Offset: 14023, Replicas: 2, Keys: 3, PID: 4242, Lag: -1},
-		{ID: "node-2", Addr: "127.0.0.1:7002", Role: "replica", State: lab.StateUp, MasterID: "node-1", LinkStatus: "up", Offset: 14023, Keys: 3, PID: 4243},
-		{ID: "node-3", Addr: "127.0.0.1:7003", Role: "replica", State: lab.StateUp, MasterID: "node-1", LinkStatus: "down", Offset: 13990, Lag: -1, Keys: 3, PID: 4244},
-	}, Faults: []lab.Fault{{From: "node-1", To: "node-3", Kind: "cut"}}}
+func sampleView() view.View {
+	return view.View{Nodes: []view.NodeView{
+		{ID: "node-1", Addr: "127.0.0.1:7001", Role: "master", State: view.StateUp, Offset: 14023, Replicas: 2, Keys: 3, PID: 4242, Lag: -1},
+		{ID: "node-2", Addr: "127.0.0.1:7002", Role: "replica", State: view.StateUp, MasterID: "node-1", LinkStatus: "up", Offset: 14023, Keys: 3, PID: 4243},
+		{ID: "node-3", Addr: "127.0.0.1:7003", Role: "replica", State: view.StateUp, MasterID: "node-1", LinkStatus: "down", Offset: 13990, Lag: -1, Keys: 3, PID: 4244},
+	}, Faults: []view.Fault{{From: "node-1", To: "node-3", Kind: "cut"}}}
 }
 
 // sampleEvents returns events in the order of their numbers.
-func sampleEvents() []lab.Event {
+func sampleEvents() []view.Event {
 	at := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
-	return []lab.Event{
+	return []view.Event{
 		{Seq: 1, At: at, Node: "node-1", Kind: lab.EventStarted, Text: "127.0.0.1:7001"},
 		{Seq: 2, At: at.Add(31 * time.Millisecond), Node: "node-2", Kind: "repl.link-up", Fields: map[string]string{"offset": "14", "master": "127.0.0.1:7001"}},
 		{Seq: 3, At: at.Add(12 * time.Second), Kind: lab.EventFault, Text: "cut node-1 node-3"},

@@ -6,7 +6,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/i18n"
 )
 
@@ -16,14 +16,14 @@ var loadRates = []int{1, 20, 200, 1000, 0}
 // openLoadMenu opens the menu of the programs that use the playground.
 func (m *menusModel) openLoadMenu() {
 	m.offer(i18n.ClientProgramsTitle.In(m.common.Lang),
-		m.loadChoice("w", i18n.LoadWrites, i18n.LoadWritesNote, lab.LoadWrites, ""),
-		m.loadChoice("r", i18n.LoadReads, i18n.LoadReadsNote, lab.LoadReads, ""),
-		m.loadChoice("m", i18n.LoadMessages, i18n.LoadMessagesNote, lab.LoadMessages, ""),
-		m.loadChoice("l", i18n.LoadLargeWrites, i18n.LoadLargeNote, lab.LoadWrites, " 100k"))
+		m.loadChoice("w", i18n.LoadWrites, i18n.LoadWritesNote, view.LoadWrites, ""),
+		m.loadChoice("r", i18n.LoadReads, i18n.LoadReadsNote, view.LoadReads, ""),
+		m.loadChoice("m", i18n.LoadMessages, i18n.LoadMessagesNote, view.LoadMessages, ""),
+		m.loadChoice("l", i18n.LoadLargeWrites, i18n.LoadLargeNote, view.LoadWrites, " 100k"))
 }
 
 // loadChoice returns the line that asks for a program's rate. size ends its command.
-func (m *menusModel) loadChoice(key string, label, note kit.Text, kind lab.LoadKind, size string) choice {
+func (m *menusModel) loadChoice(key string, label, note kit.Text, kind view.LoadKind, size string) choice {
 	lang := m.common.Lang
 	var rates []choice
 	for _, rate := range loadRates {

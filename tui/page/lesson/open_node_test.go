@@ -12,6 +12,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/view"
 	"redislab/tui/golden"
 	"redislab/tui/page"
 	"redislab/tui/page/lesson"
@@ -121,7 +122,7 @@ func TestSolutionStartsFromANewLab(t *testing.T) {
 	inproc.Bubble(t, func(t *testing.T) {
 		d, opened := newFirstLessonDriver(t)
 		d.start().press("redis-server node-2/redis.conf", "enter", "/s", "s").wantText("All checks passed")
-		if len(*opened) != 2 || (*opened)[0].Lab().MustNode("node-2").State() == lab.StateUp {
+		if len(*opened) != 2 || (*opened)[0].Lab().MustNode("node-2").State() == view.StateUp {
 			t.Error("the solution ran on top of the learner's attempt, want a new lab")
 		}
 	})

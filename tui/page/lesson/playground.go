@@ -10,8 +10,8 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
-	"redislab/lab"
 	"redislab/lab/say"
+	"redislab/lab/view"
 	"redislab/tui/console"
 	"redislab/tui/i18n"
 	"redislab/tui/internal/assertions"
@@ -115,7 +115,7 @@ func (p *programPane) beginsToFail() bool {
 
 // writesGraph returns the graph that a playground shows after the first action, or else nil.
 func (p *programPane) writesGraph(w, h int) []string {
-	i := slices.IndexFunc(p.seen.view.Loads, func(s lab.LoadStatus) bool { return s.Kind == lab.LoadWrites })
+	i := slices.IndexFunc(p.seen.view.Loads, func(s view.LoadStatus) bool { return s.Kind == view.LoadWrites })
 	if i < 0 || len(p.run.session.Scenario().Lines) == 0 {
 		return nil
 	}

@@ -12,6 +12,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/page"
 	"redislab/tui/page/lesson/fake"
 )
@@ -59,8 +60,8 @@ func TestPlayShowsTheOutage(t *testing.T) {
 // The figures are those of the view, so that they have the picture's time. What the lesson reported comes later.
 func TestFiguresHaveThePicturesTime(t *testing.T) {
 	d := newPlayDriver(t, kit.En, 120, 40)
-	d.s.LabView.Loads = []lab.LoadStatus{{
-		Kind: lab.LoadWrites, PerSecond: 20, Done: 571, Shards: []lab.ShardStatus{{Slots: "0-5460", Without: 5700 * time.Millisecond, Last: 5700 * time.Millisecond}},
+	d.s.LabView.Loads = []view.LoadStatus{{
+		Kind: view.LoadWrites, PerSecond: 20, Done: 571, Shards: []view.ShardStatus{{Slots: "0-5460", Without: 5700 * time.Millisecond, Last: 5700 * time.Millisecond}},
 	}}
 	outage := kit.Measure{Name: kit.T("Slots 0-5460", "槽 0-5460"), Value: "no writes for 5.2 s", Bad: true}
 	d.s.MeasuresByStep["play"] = append(d.s.MeasuresByStep["play"], outage)
@@ -129,9 +130,9 @@ func TestPlaygroundCanKeepRunning(t *testing.T) {
 func TestFiguresAreNotCut(t *testing.T) {
 	for _, size := range [][2]int{{80, 24}, {120, 40}} {
 		d := newPlayDriver(t, kit.En, size[0], size[1])
-		d.s.LabView.Loads = []lab.LoadStatus{{
-			Kind: lab.LoadWrites, PerSecond: 20, Errors: map[string]int{"CLUSTERDOWN": 7, "refused": 38},
-			Shards: []lab.ShardStatus{
+		d.s.LabView.Loads = []view.LoadStatus{{
+			Kind: view.LoadWrites, PerSecond: 20, Errors: map[string]int{"CLUSTERDOWN": 7, "refused": 38},
+			Shards: []view.ShardStatus{
 				{Slots: "0-5460", Last: time.Second}, {Slots: "5461-10922", Last: time.Second}, {Slots: "10923-16383", Without: 12 * time.Second, Last: 12 * time.Second},
 			},
 		}}

@@ -6,17 +6,18 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
 	"redislab/lab"
+	"redislab/lab/backend"
 )
 
 // playgroundTitle counts the nodes of a playground that has gained or lost some.
 type playgroundTitle struct {
-	counted []lab.NodeSpec // the nodes that text counts; nil while they are those of the start
+	counted []backend.NodeSpec // the nodes that text counts; nil while they are those of the start
 	text    kit.Text
 }
 
 // recount words the title anew, if the playground has other nodes than at the last call.
 func (t *playgroundTitle) recount(atStart, now lab.Topology) {
-	isSame := func(a, b lab.NodeSpec) bool { return a.ID == b.ID }
+	isSame := func(a, b backend.NodeSpec) bool { return a.ID == b.ID }
 	switch {
 	case slices.EqualFunc(now.Nodes, atStart.Nodes, isSame):
 		*t = playgroundTitle{}

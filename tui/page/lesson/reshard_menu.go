@@ -5,7 +5,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/i18n"
 )
 
@@ -28,7 +28,7 @@ func (m *menusModel) reshardItem() faultMenuItem {
 
 func (m *menusModel) runningMasters() (ids []string) {
 	for _, n := range m.seen.view.WithoutOutsiders().Nodes {
-		if n.Role == lab.Master && n.State == lab.StateUp {
+		if n.Role == view.Master && n.State == view.StateUp {
 			ids = append(ids, n.ID)
 		}
 	}

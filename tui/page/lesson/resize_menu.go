@@ -8,7 +8,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/console"
 	"redislab/tui/i18n"
 )
@@ -75,9 +75,9 @@ func (m *menusModel) askResize() tea.Cmd {
 		}
 		choices = append(choices, master)
 	}
-	choices = append(choices, m.followerChoice(lab.Replica, i18n.ResizeAddReplica, i18n.ResizeReplicaNote))
+	choices = append(choices, m.followerChoice(view.Replica, i18n.ResizeAddReplica, i18n.ResizeReplicaNote))
 	if m.seen.hasSentinels() {
-		choices = append(choices, m.followerChoice(lab.SentinelRole, i18n.ResizeAddSentinel, i18n.ResizeSentinelNote))
+		choices = append(choices, m.followerChoice(view.SentinelRole, i18n.ResizeAddSentinel, i18n.ResizeSentinelNote))
 	}
 	remove := choice{key: "x", label: i18n.ResizeRemove.In(lang), note: i18n.ResizeRemoveNote.In(lang)}
 	remove.next = m.askRemoval
@@ -85,8 +85,8 @@ func (m *menusModel) askResize() tea.Cmd {
 }
 
 // takesNewMaster reports whether redis-cli --cluster add-node would neither refuse nor wait for a frozen node.
-func takesNewMaster(v lab.View) bool {
-	isSilent := func(n lab.NodeView) bool { return !n.Answers() && !n.Ended() }
+func takesNewMaster(v view.View) bool {
+	isSilent := func(n view.NodeView) bool { return !n.Answers() && !n.Ended() }
 	_, missing := v.WithoutOutsiders().Serving(nil)
 	return len(missing) == 0 && len(v.Moving()) == 0 && !slices.ContainsFunc(v.Nodes, isSilent)
 }
@@ -96,7 +96,7 @@ func (m *menusModel) addMaster() tea.Cmd {
 	if l == nil || len(masters) == 0 {
 		return nil
 	}
-	id := l.NextNodeID(lab.Master)
+	id := l.NextNodeID(view.Master)
 	join := "redis-cli --cluster add-node " + id + " " + masters[0]
 	if member := l.Node(masters[0]); member == nil || member.Spec().Password() != "" { // keep it off the screen
 		join = "add-node " + id
@@ -110,7 +110,7 @@ func (m *menusModel) grow(node, taker string, lines ...string) tea.Cmd {
 }
 
 // followerChoice returns the line that adds a replica or a sentinel. It asks for the master if there are several.
-func (m *menusModel) followerChoice(role lab.Role, label, note kit.Text) choice {
+func (m *menusModel) followerChoice(role view.Role, label, note kit.Text) choice {
 	lang, masters, slotsOf := m.common.Lang, m.runningMasters(), m.slotCounts()
 	id := m.run.lab().NextNodeID(role)
 	var choices []choice
@@ -142,9 +142,9 @@ func (m *menusModel) askRemoval() tea.Cmd {
 	for _, n := range m.seen.view.Nodes {
 		c := choice{label: n.ID, pick: func() tea.Cmd { return m.growth.typeLine("remove-node " + n.ID) }}
 		switch {
-		case n.State != lab.StateUp:
+		case n.State != view.StateUp:
 			c.note = i18n.NodeStateNames[n.State].In(lang)
-		case n.Role == lab.Master && !m.seen.inCluster():
+		case n.Role == view.Master && !m.seen.inCluster():
 			c.whyNot = i18n.MasterMark.In(lang)
 		case slotsOf[n.ID] > 0:
 			c.note = fmt.Sprintf(i18n.ResizeGivesFmt.For(slotsOf[n.ID]).In(lang), slotsOf[n.ID])

@@ -9,7 +9,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/page/lesson/fake"
 )
 
@@ -195,7 +195,7 @@ func TestFailedChecksHaveRoom(t *testing.T) {
 func TestFailedCheckNamesOverload(t *testing.T) {
 	for delay, isNamed := range map[time.Duration]bool{200 * time.Millisecond: false, 2 * time.Second: true} {
 		d := newDriver(t, kit.Do, kit.En, 120, 40).start().press("2")
-		d.s.Overload = lab.Overload{Delay: delay, FailureTimeout: 3 * time.Second}
+		d.s.Overload = view.Overload{Delay: delay, FailureTimeout: 3 * time.Second}
 		d.s.FailCheck(0, "node-2")
 		if screen := d.press("enter").m.View(); strings.Contains(screen, "This machine was up to") != isNamed {
 			t.Errorf("after a delay of %s, want the note: %v; got:\n%s", delay, isNamed, screen)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/event"
 	"redislab/tui/page/lesson"
 )
@@ -45,7 +46,7 @@ func (x *groundTruth) checkElectionNumbers(f lesson.Frame) {
 	}
 }
 
-func electionTotals(events []lab.Event) (highestEpoch, mostVotes int) {
+func electionTotals(events []view.Event) (highestEpoch, mostVotes int) {
 	votesByEpoch := map[int]int{}
 	for _, e := range events {
 		epoch, _ := strconv.Atoi(e.Fields["epoch"])
@@ -63,7 +64,7 @@ func electionTotals(events []lab.Event) (highestEpoch, mostVotes int) {
 }
 
 // isTimeOfAnEvent reports whether an event came some seconds after one that can begin a failover.
-func isTimeOfAnEvent(events []lab.Event, seconds float64) bool {
+func isTimeOfAnEvent(events []view.Event, seconds float64) bool {
 	const rounding = 0.0051
 	beginnings := []string{
 		lab.EventKilled, lab.EventStopped, lab.EventPaused, lab.EventFault, lab.EventNewIP, lab.EventOutage,
@@ -76,7 +77,7 @@ func isTimeOfAnEvent(events []lab.Event, seconds float64) bool {
 		}
 		waited, _ := time.ParseDuration(first.Fields["waited"]) // an outage begins when its first write was sent
 		began := first.At.Add(-waited)
-		isAtThatTime := func(e lab.Event) bool { return math.Abs(e.At.Sub(began).Seconds()-seconds) < rounding }
+		isAtThatTime := func(e view.Event) bool { return math.Abs(e.At.Sub(began).Seconds()-seconds) < rounding }
 		if slices.ContainsFunc(events, isAtThatTime) {
 			return true
 		}

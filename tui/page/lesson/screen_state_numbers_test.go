@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/page/lesson"
 )
 
@@ -57,12 +57,12 @@ func (x *groundTruth) storedWrites() (n int, ok bool) {
 
 var nodeNumbers = []struct {
 	pattern *regexp.Regexp
-	valueOf func(lab.NodeView) int64
+	valueOf func(view.NodeView) int64
 }{
-	{regexp.MustCompile(`(\d+) keys? *[║│]`), func(n lab.NodeView) int64 { return n.Keys }},
-	{regexp.MustCompile(`[║│] offset (\d+)`), func(n lab.NodeView) int64 { return n.Offset }},
-	{regexp.MustCompile(`[║│] replicas (\d+)`), func(n lab.NodeView) int64 { return int64(n.Replicas) }},
-	{regexp.MustCompile(`[║│] (\d+) slots`), func(n lab.NodeView) (count int64) {
+	{regexp.MustCompile(`(\d+) keys? *[║│]`), func(n view.NodeView) int64 { return n.Keys }},
+	{regexp.MustCompile(`[║│] offset (\d+)`), func(n view.NodeView) int64 { return n.Offset }},
+	{regexp.MustCompile(`[║│] replicas (\d+)`), func(n view.NodeView) int64 { return int64(n.Replicas) }},
+	{regexp.MustCompile(`[║│] (\d+) slots`), func(n view.NodeView) (count int64) {
 		if me := n.Cluster.Me(); me != nil {
 			for _, s := range me.Slots {
 				count += int64(s.Last - s.First + 1)
@@ -75,7 +75,7 @@ var nodeNumbers = []struct {
 func (x *groundTruth) checkNodeNumbers(f lesson.Frame) {
 	for _, number := range nodeNumbers {
 		for _, shown := range extractNumbers(number.pattern, f.Picture) {
-			hasIt := func(n lab.NodeView) bool { return float64(number.valueOf(n)) == shown }
+			hasIt := func(n view.NodeView) bool { return float64(number.valueOf(n)) == shown }
 			x.checkRule(slices.ContainsFunc(f.View.Nodes, hasIt), ruleNodeNumbers, f,
 				"no node has %v for %s", shown, number.pattern)
 		}

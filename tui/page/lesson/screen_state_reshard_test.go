@@ -11,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"redislab/lab"
 	"redislab/lab/inproc"
 	"redislab/lab/view"
 	"redislab/tui/page/lesson"
@@ -76,7 +75,7 @@ func (p *playgroundDriver) startMove(line string) <-chan error {
 type reshardTruth struct {
 	isRunning   atomic.Bool
 	from, to    string // "" if the test doesn't count
-	sourceSlots []lab.Slots
+	sourceSlots []view.Slots
 	targetShard []string
 	moved       int // slots that a master of the target's shard has taken from the source
 
@@ -88,7 +87,7 @@ type reshardTruth struct {
 	hasOrphans  bool      // the target took slots that its successor doesn't have, so the cluster has a fourth shard without a master
 }
 
-func (r *reshardTruth) begin(v lab.View, from, to string) {
+func (r *reshardTruth) begin(v view.View, from, to string) {
 	r.from, r.to, r.moved, r.sourceSlots, r.targetShard = from, to, 0, v.Node(from).Cluster.Me().Slots, nil
 	r.source = from
 	for _, n := range v.Nodes {
@@ -98,7 +97,7 @@ func (r *reshardTruth) begin(v lab.View, from, to string) {
 	}
 }
 
-func (r *reshardTruth) read(v lab.View) {
+func (r *reshardTruth) read(v view.View) {
 	for _, id := range r.targetShard {
 		me, taken := v.Node(id).Cluster.Me(), 0
 		for i := 0; me != nil && i < len(me.Slots); i++ {
@@ -186,13 +185,13 @@ func (x *groundTruth) checkPulses(f lesson.Frame) {
 
 // checkCountdowns allows a countdown only for a node that doesn't run, has a fault on a link, or has left its address.
 func (x *groundTruth) checkCountdowns(f lesson.Frame) {
-	isTroubled := func(n lab.NodeView) bool {
-		return !x.isRunning(n.ID) || n.FormerAddrs != "" || slices.ContainsFunc(x.lab.Faults(), func(r lab.Fault) bool {
+	isTroubled := func(n view.NodeView) bool {
+		return !x.isRunning(n.ID) || n.FormerAddrs != "" || slices.ContainsFunc(x.lab.Faults(), func(r view.Fault) bool {
 			return r.From == n.ID || r.To == n.ID || r.From == "*" || r.To == "*"
 		})
 	}
 	for _, m := range countdownPattern.FindAllStringSubmatch(text(f.Picture)+"\n"+text(f.Failovers), -1) {
-		ok := slices.ContainsFunc(f.View.Nodes, func(n lab.NodeView) bool { return (m[1] == "" || m[1] == n.ID) && isTroubled(n) })
+		ok := slices.ContainsFunc(f.View.Nodes, func(n view.NodeView) bool { return (m[1] == "" || m[1] == n.ID) && isTroubled(n) })
 		x.checkRule(ok, ruleNoFalseCountdown, f, "%q is about a node that is fine", m[0])
 	}
 }

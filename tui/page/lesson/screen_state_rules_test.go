@@ -12,6 +12,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/netfault/rule"
+	"redislab/lab/view"
 	"redislab/node/event"
 	"redislab/tui/page/lesson"
 )
@@ -75,7 +76,7 @@ func newGroundTruth(t testing.TB, l *lab.Lab, checked map[string]int) groundTrut
 		epochs: map[uint64]bool{0: true}, wasLost: map[string]bool{}, elections: map[string]candidacy{},
 		shards: map[string]shardTruth{}, nodeByAddr: map[string]string{}, reshard: &reshardTruth{}}
 	for _, n := range l.Nodes() {
-		if n.Spec().Role() == lab.Master {
+		if n.Spec().Role() == view.Master {
 			x.masters[n.ID()] = true
 		}
 	}
@@ -120,10 +121,10 @@ func (x *groundTruth) check(f lesson.Frame) {
 }
 
 // readNodes counts failovers by the nodes' own state: a cluster's replica that has become a master, or a sentinel's new configuration.
-func (x *groundTruth) readNodes(v lab.View) {
+func (x *groundTruth) readNodes(v view.View) {
 	for _, n := range v.Nodes {
 		x.nodeByAddr[n.Addr] = n.ID
-		if n.State != lab.StateUp {
+		if n.State != view.StateUp {
 			continue
 		}
 		if w := n.Sentinel.Master(lab.MyMaster); w != nil && !x.epochs[w.ConfigEpoch] {
@@ -132,7 +133,7 @@ func (x *groundTruth) readNodes(v lab.View) {
 		}
 		switch me := n.Cluster.Me(); {
 		case me == nil:
-		case me.Role == lab.Replica:
+		case me.Role == view.Replica:
 			x.masterByReplica[n.ID] = me.MasterID
 		case x.masterByReplica[n.ID] != "":
 			delete(x.masters, x.masterByReplica[n.ID])
@@ -171,12 +172,12 @@ func (x *groundTruth) readEvents() {
 
 func (x *groundTruth) nodeAt(addr string) string { return cmp.Or(x.nodeByAddr[addr], addr) }
 
-func (x *groundTruth) isRunning(id string) bool { return x.lab.MustNode(id).State() == lab.StateUp }
+func (x *groundTruth) isRunning(id string) bool { return x.lab.MustNode(id).State() == view.StateUp }
 
 // majorityReaches reports whether a majority reaches a node: of the sentinels if there are any, else of the masters.
 func (x *groundTruth) majorityReaches(id string) bool {
 	source, target := x.reshard.source, x.reshard.to
-	if id == source && x.lab.MustNode(target).State() != lab.StateKilled && !x.majorityReaches(target) {
+	if id == source && x.lab.MustNode(target).State() != view.StateKilled && !x.majorityReaches(target) {
 		x.reshard.sourceWaitedAt = time.Now()
 	}
 	if id == source && time.Since(x.reshard.sourceWaitedAt) < 500*time.Millisecond { // until the frame after the repair
@@ -188,7 +189,7 @@ func (x *groundTruth) majorityReaches(id string) bool {
 			continue
 		}
 		voters++
-		cut := slices.ContainsFunc(x.lab.Faults(), func(f lab.Fault) bool {
+		cut := slices.ContainsFunc(x.lab.Faults(), func(f view.Fault) bool {
 			return f.Touches(id, n.ID(), rule.Bus) || f.Touches(n.ID(), id, rule.Bus)
 		})
 		if x.isRunning(n.ID()) && (n.ID() == id || !cut) {
@@ -270,7 +271,7 @@ func (x *groundTruth) successorRuns(old string) bool {
 		if m == nil || len(m.Slots) == 0 {
 			continue
 		}
-		if slices.ContainsFunc(v.Nodes, func(o lab.NodeView) bool {
+		if slices.ContainsFunc(v.Nodes, func(o view.NodeView) bool {
 			return x.masters[o.ID] && x.isRunning(o.ID) && o.Cluster != nil && slices.Equal(o.Cluster.Me().Slots, m.Slots)
 		}) {
 			return true
@@ -317,7 +318,7 @@ func (x *groundTruth) checkFigures(f lesson.Frame) {
 		x.checkRule(slices.Contains(outages, n), ruleSameOutage, f, "the Program pane has no outage of %.1f s", n)
 	}
 	for _, n := range extractNumbers(laneOutagePattern, f.Failovers) {
-		had := slices.ContainsFunc(x.lab.Events(), func(e lab.Event) bool {
+		had := slices.ContainsFunc(x.lab.Events(), func(e view.Event) bool {
 			d, err := time.ParseDuration(e.Fields["after"])
 			return e.Kind == lab.EventWriting && err == nil && (d.Seconds()-n)*(d.Seconds()-n) < 0.051*0.051
 		})

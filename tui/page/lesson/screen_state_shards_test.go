@@ -1,7 +1,6 @@
 package lesson_test
 
 import (
-	"redislab/lab"
 	"redislab/lab/view"
 	"redislab/tui/page/lesson"
 	"regexp"
@@ -27,7 +26,7 @@ var (
 )
 
 // readShards follows the slots that the running masters claim.
-func (x *groundTruth) readShards(v lab.View) {
+func (x *groundTruth) readShards(v view.View) {
 	claims := map[string]string{}
 	for _, n := range v.Nodes {
 		if me := n.Cluster.Me(); me != nil && x.isRunning(n.ID) && len(me.Slots) > 0 {

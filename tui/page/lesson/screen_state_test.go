@@ -15,6 +15,7 @@ import (
 	"redislab/exercises/play"
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/view"
 	"redislab/node/testset"
 	"redislab/tui/golden"
 	"redislab/tui/page"
@@ -94,7 +95,7 @@ func playSeed(t *testing.T, seed uint64, checked map[string]int) {
 type playgroundDriver struct {
 	*driver
 	groundTruth
-	newEvents <-chan lab.Event
+	newEvents <-chan view.Event
 }
 
 func newPlaygroundDriver(t *testing.T, kind string, seed uint64, checked map[string]int) *playgroundDriver {
@@ -179,7 +180,7 @@ func (p *playgroundDriver) randomFault(random *rand.Rand) string {
 	var all, up, masters []string
 	for _, n := range p.lab.Nodes() {
 		all = append(all, n.ID())
-		if n.State() != lab.StateUp {
+		if n.State() != view.StateUp {
 			continue
 		}
 		if up = append(up, n.ID()); p.masters[n.ID()] {
@@ -214,7 +215,7 @@ func (p *playgroundDriver) randomFault(random *rand.Rand) string {
 // repairLines returns the lines that repair everything.
 func (p *playgroundDriver) repairLines() (lines []string) {
 	for _, n := range p.lab.Nodes() {
-		if verb := map[lab.NodeState]string{lab.StateKilled: "restart ", lab.StatePaused: "resume "}[n.State()]; verb != "" {
+		if verb := map[view.NodeState]string{view.StateKilled: "restart ", view.StatePaused: "resume "}[n.State()]; verb != "" {
 			lines = append(lines, verb+n.ID())
 		}
 	}

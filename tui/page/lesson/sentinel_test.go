@@ -10,6 +10,8 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 	"redislab/node/why"
 	"redislab/tui/page/lesson/fake"
 )
@@ -22,7 +24,7 @@ func sentinelExercise() kit.Exercise {
 		ID: "sentinel/failover", Chapter: "sentinel", Title: kit.T("The master dies", "主节点宕机"),
 		Summary: kit.T("Three sentinels watch a master with two replicas.", "三个哨兵监视一个主节点和两个副本。"),
 		Topology: func() lab.Topology {
-			return lab.Sentinel(3, 2, lab.Directive{Name: "down-after-milliseconds", Value: "30000"}).WithSplitPorts(9001, 19001)
+			return lab.Sentinel(3, 2, backend.Directive{Name: "down-after-milliseconds", Value: "30000"}).WithSplitPorts(9001, 19001)
 		},
 		Steps: []kit.Step{{
 			Name: "kill", Title: kit.T("Kill the master", "杀死主节点"),
@@ -39,11 +41,11 @@ var runIDs = []string{strings.Repeat("a1", 20), strings.Repeat("b2", 20), string
 var sentinelStart = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 
 // sentinelsAgreeView returns a view in which all sentinels agree on the master. change may make one of them differ.
-func sentinelsAgreeView(at float64, master string, w lab.WatchView, change func(i int, w *lab.WatchView)) lab.View {
-	v := lab.View{At: sentinelStart.Add(time.Duration(at * float64(time.Second))), Nodes: []lab.NodeView{
-		{ID: "node-1", Addr: "127.0.0.1:9001", Role: "master", State: lab.StateUp, Offset: 14023, Replicas: 2, Keys: 3, PID: 4242, Lag: -1},
-		{ID: "node-2", Addr: "127.0.0.1:9002", Role: "replica", State: lab.StateUp, MasterID: "node-1", LinkStatus: "up", Offset: 14023, Keys: 3, PID: 4243},
-		{ID: "node-3", Addr: "127.0.0.1:9003", Role: "replica", State: lab.StateUp, MasterID: "node-1", LinkStatus: "up", Offset: 14023, Keys: 3, PID: 4244},
+func sentinelsAgreeView(at float64, master string, w view.WatchView, change func(i int, w *view.WatchView)) view.View {
+	v := view.View{At: sentinelStart.Add(time.Duration(at * float64(time.Second))), Nodes: []view.NodeView{
+		{ID: "node-1", Addr: "127.0.0.1:9001", Role: "master", State: view.StateUp, Offset: 14023, Replicas: 2, Keys: 3, PID: 4242, Lag: -1},
+		{ID: "node-2", Addr: "127.0.0.1:9002", Role: "replica", State: view.StateUp, MasterID: "node-1", LinkStatus: "up", Offset: 14023, Keys: 3, PID: 4243},
+		{ID: "node-3", Addr: "127.0.0.1:9003", Role: "replica", State: view.StateUp, MasterID: "node-1", LinkStatus: "up", Offset: 14023, Keys: 3, PID: 4244},
 	}}
 	w.Name, w.NodeID, w.Quorum, w.Majority, w.Voters = "mymaster", master, 2, 2, 3
 	w.DownAfter, w.Timeout = 30*time.Second, 3*time.Minute
@@ -52,17 +54,17 @@ func sentinelsAgreeView(at float64, master string, w lab.WatchView, change func(
 		if change != nil {
 			change(i, &own)
 		}
-		s := &lab.SentinelView{MyID: runIDs[i], Epoch: w.VotedEpoch, Masters: []lab.WatchView{own}}
-		v.Nodes = append(v.Nodes, lab.NodeView{ID: fmt.Sprintf("sentinel-%d", i+1), Addr: fmt.Sprintf("127.0.0.1:%d", 19001+i), Role: "sentinel", State: lab.StateUp, PID: 4245 + i, Lag: -1, Sentinel: s})
+		s := &view.SentinelView{MyID: runIDs[i], Epoch: w.VotedEpoch, Masters: []view.WatchView{own}}
+		v.Nodes = append(v.Nodes, view.NodeView{ID: fmt.Sprintf("sentinel-%d", i+1), Addr: fmt.Sprintf("127.0.0.1:%d", 19001+i), Role: "sentinel", State: view.StateUp, PID: 4245 + i, Lag: -1, Sentinel: s})
 	}
 	return v
 }
 
-func healthyView() lab.View { return sentinelsAgreeView(0, "node-1", lab.WatchView{}, nil) }
+func healthyView() view.View { return sentinelsAgreeView(0, "node-1", view.WatchView{}, nil) }
 
 // killMasterInView kills the master, so that its replicas lose their link.
-func killMasterInView(v lab.View) lab.View {
-	v.Nodes[0].State = lab.StateKilled
+func killMasterInView(v view.View) view.View {
+	v.Nodes[0].State = view.StateKilled
 	for i := range v.Nodes[1:3] {
 		v.Nodes[i+1].LinkStatus, v.Nodes[i+1].Lag = "down", -1
 	}
@@ -70,9 +72,9 @@ func killMasterInView(v lab.View) lab.View {
 }
 
 // midFailoverView returns a view in which sentinel-1 has been elected and promotes node-2.
-func midFailoverView() lab.View {
-	w := lab.WatchView{SDown: true, ODown: true, Agree: 3, VotedEpoch: 1, VotedFor: "sentinel-1"}
-	return killMasterInView(sentinelsAgreeView(40.9, "node-1", w, func(i int, w *lab.WatchView) {
+func midFailoverView() view.View {
+	w := view.WatchView{SDown: true, ODown: true, Agree: 3, VotedEpoch: 1, VotedFor: "sentinel-1"}
+	return killMasterInView(sentinelsAgreeView(40.9, "node-1", w, func(i int, w *view.WatchView) {
 		switch i {
 		case 0:
 			w.Failover, w.Promoted = "wait_promotion", "node-2"
@@ -82,23 +84,23 @@ func midFailoverView() lab.View {
 	}))
 }
 
-func afterFailoverView() lab.View {
-	v := sentinelsAgreeView(50, "node-2", lab.WatchView{VotedEpoch: 1, ConfigEpoch: 1}, nil)
-	v.Nodes[0].State = lab.StateKilled
+func afterFailoverView() view.View {
+	v := sentinelsAgreeView(50, "node-2", view.WatchView{VotedEpoch: 1, ConfigEpoch: 1}, nil)
+	v.Nodes[0].State = view.StateKilled
 	v.Nodes[1].Role, v.Nodes[1].MasterID, v.Nodes[1].LinkStatus, v.Nodes[1].Replicas, v.Nodes[1].Lag = "master", "", "", 1, -1
 	v.Nodes[2].MasterID = "node-2"
 	return v
 }
 
 // noFailoverView returns a view with a dead master that nobody replaces. Each sentinel has a different reason.
-func noFailoverView() lab.View {
-	v := killMasterInView(sentinelsAgreeView(52, "node-1", lab.WatchView{SDown: true, ODown: true, Agree: 2, VotedEpoch: 1, VotedFor: "sentinel-1"}, func(i int, w *lab.WatchView) {
+func noFailoverView() view.View {
+	v := killMasterInView(sentinelsAgreeView(52, "node-1", view.WatchView{SDown: true, ODown: true, Agree: 2, VotedEpoch: 1, VotedFor: "sentinel-1"}, func(i int, w *view.WatchView) {
 		until := sentinelStart.Add(6 * time.Minute)
-		w.Why = [][]lab.Reason{
-			{{Rule: lab.RuleCooldown, Until: until, Parts: []why.Phrase{
+		w.Why = [][]view.Reason{
+			{{Rule: view.RuleCooldown, Until: until, Parts: []why.Phrase{
 				why.Say(why.TooSoon, "308.0s"), why.Say(why.AttemptFailed, 1, "-failover-abort-no-good-slave")}}},
-			{{Rule: lab.RuleNotAgreed, Parts: []why.Phrase{why.Say(why.TooFewAgree, 1, 2), why.Say(why.PeerDisconnected, "sentinel-1")}}},
-			{{Rule: lab.RuleNotDown, Parts: []why.Phrase{why.Say(why.Answers, "0.4s", "30.0s")}}},
+			{{Rule: view.RuleNotAgreed, Parts: []why.Phrase{why.Say(why.TooFewAgree, 1, 2), why.Say(why.PeerDisconnected, "sentinel-1")}}},
+			{{Rule: view.RuleNotDown, Parts: []why.Phrase{why.Say(why.Answers, "0.4s", "30.0s")}}},
 		}[i]
 		if i == 1 {
 			w.ODown, w.Agree = false, 1
@@ -107,13 +109,13 @@ func noFailoverView() lab.View {
 			w.SDown, w.ODown, w.Agree, w.NodeID = false, false, 0, "node-3"
 		}
 	}))
-	v.Faults = []lab.Fault{{From: "sentinel-2", To: "sentinel-1", Kind: "cut", Class: "sentinel"}}
+	v.Faults = []view.Fault{{From: "sentinel-2", To: "sentinel-1", Kind: "cut", Class: "sentinel"}}
 	return v
 }
 
 // parseEvents parses events from lines of the form "seconds node text". The node "-" means none.
-func parseEvents(script string) []lab.Event {
-	var out []lab.Event
+func parseEvents(script string) []view.Event {
+	var out []view.Event
 	for line := range strings.SplitSeq(script, "\n") {
 		words := strings.SplitN(strings.TrimSpace(line), " ", 3)
 		if len(words) < 3 {
@@ -123,7 +125,7 @@ func parseEvents(script string) []lab.Event {
 		if err != nil {
 			panic(err)
 		}
-		e := lab.Event{Seq: uint64(len(out) + 1), At: sentinelStart.Add(time.Duration(seconds * float64(time.Second))), Node: strings.Trim(words[1], "-"), Text: words[2]}
+		e := view.Event{Seq: uint64(len(out) + 1), At: sentinelStart.Add(time.Duration(seconds * float64(time.Second))), Node: strings.Trim(words[1], "-"), Text: words[2]}
 		switch name, payload, _ := strings.Cut(e.Text, " "); {
 		case name[0] == '+' || name[0] == '-':
 			e.Kind = lab.EventSentinel
@@ -179,7 +181,7 @@ var abortedEventLog = midFailoverEventLog + `
 40.360 sentinel-1 -failover-abort-no-good-slave master mymaster 127.0.0.1 9001
 `
 
-func newSentinelDriver(t *testing.T, lang kit.Lang, w, h int, v lab.View, script string) *driver {
+func newSentinelDriver(t *testing.T, lang kit.Lang, w, h int, v view.View, script string) *driver {
 	t.Helper()
 	return newDriverOf(t, sentinelExercise(), kit.Watch, lang, w, h, func(s *fake.Session) {
 		s.LabView, s.InitialEvents = v, parseEvents(script)
@@ -193,7 +195,7 @@ func TestSentinelScreens(t *testing.T) {
 		for _, c := range []struct {
 			name   string
 			lang   kit.Lang
-			view   lab.View
+			view   view.View
 			events string
 			keys   []string
 		}{
@@ -232,7 +234,7 @@ func TestDeadSentinelKeepsItsName(t *testing.T) {
 	v := midFailoverView()
 	d := newSentinelDriver(t, kit.En, 140, 40, v, midFailoverEventLog).start()
 	gone := midFailoverView()
-	gone.Nodes[3].State, gone.Nodes[3].Sentinel = lab.StateKilled, nil
+	gone.Nodes[3].State, gone.Nodes[3].Sentinel = view.StateKilled, nil
 	d.s.LabView = gone
 	d.press("enter", "/v").wantText("sentinel-2 +30.08        +30.18→1")
 }
@@ -241,7 +243,7 @@ func TestDeadSentinelKeepsItsName(t *testing.T) {
 func TestDeadMasterStaysAMaster(t *testing.T) {
 	d := newSentinelDriver(t, kit.En, 80, 24, afterFailoverView(), "").start()
 	gone := afterFailoverView()
-	gone.Nodes[1].State, gone.Nodes[1].Role, gone.Nodes[1].MasterID = lab.StateKilled, "replica", "node-1"
+	gone.Nodes[1].State, gone.Nodes[1].Role, gone.Nodes[1].MasterID = view.StateKilled, "replica", "node-1"
 	d.s.LabView = gone
 	d.press("enter").wantText("╎ ✗ killed  was master ╎   ╎ ✗ killed  was master ╎")
 }

@@ -18,6 +18,9 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/clock"
+	"redislab/lab/view"
 	"redislab/node/resp"
 	"redislab/tui/internal/savedtest"
 	"redislab/tui/state"
@@ -47,24 +50,24 @@ type StepDriver interface {
 
 // Lab is the running topology of a lesson. Its methods may be called at any time after Start.
 type Lab interface {
-	View(ctx context.Context) lab.View
+	View(ctx context.Context) view.View
 	Probe(ctx context.Context, node string, commands ...[]string) ([]resp.Value, error) // asks a node as a client would; lessons do not count these commands
 	RunLabCommand(ctx context.Context, line string) (string, error)                     // runs a command for the lab: "kill master", "delay a b 200ms", "heal" …
 	Dial(ctx context.Context, addr string) (net.Conn, error)
-	Events() []lab.Event // so far, oldest first
-	Subscribe() (<-chan lab.Event, func())
+	Events() []view.Event // so far, oldest first
+	Subscribe() (<-chan view.Event, func())
 	RecordCommand(node, line string)        // reports a command that the console sent to a node
 	Scenario() lab.Scenario                 // everything that was done so far
 	SaveCheckpoint()                        // keeps the state of a playground before something is done in the console
 	CheckpointBefore(line int) *lab.Moment  // the state before this line of the scenario; nil if it is not known
 	SaveScenario() (file string, err error) // writes the scenario to a file
 	TakenPorts() []int                      // the lesson's ports that other programs use, so that nodes got others
-	RecordRedirect(lab.Redirect)            // reports a redirection in the console, for the next views to show
+	RecordRedirect(view.Redirect)           // reports a redirection in the console, for the next views to show
 	Observe(func(kit.Progress))
 	Pace(func(ctx context.Context, next kit.Cmd) error) // sets a function that waits before each line that the lab types
 	Trouble() kit.Trouble                               // what keeps the step from succeeding
-	Capabilities() lab.Capabilities
-	Clock() (lab.ControlClock, bool)
+	Capabilities() backend.Capabilities
+	Clock() (clock.Control, bool)
 }
 
 // TestSaver saves a playground or the demonstration as a Go test.

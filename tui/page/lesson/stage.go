@@ -8,7 +8,8 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 	"redislab/node/resp"
 	"redislab/tui/console"
 	"redislab/tui/page"
@@ -54,11 +55,11 @@ func (m *stageModel) Update(msg tea.Msg) tea.Cmd {
 func (m *stageModel) stepNow() int { return m.step.Index() }
 
 // sceneOf returns the scene of a view, with what the lesson's topology says about it.
-func (m *stageModel) sceneOf(v lab.View) topo.Scene {
+func (m *stageModel) sceneOf(v view.View) topo.Scene {
 	s := topo.Scene{View: v, IsCluster: m.seen.inCluster(), NeedsFooter: true}
 	s.HasOwnHosts = strings.Contains(m.seen.topologySpec.Text, " host")
-	s.HasDeployment = s.HasOwnHosts || slices.ContainsFunc(m.seen.topologySpec.Nodes, func(n lab.NodeSpec) bool {
-		return n.Host != "" && !n.Cluster || strings.Contains(n.Host, "/") || slices.ContainsFunc(n.Directives, lab.Directive.IsDeploymentSetting)
+	s.HasDeployment = s.HasOwnHosts || slices.ContainsFunc(m.seen.topologySpec.Nodes, func(n backend.NodeSpec) bool {
+		return n.Host != "" && !n.Cluster || strings.Contains(n.Host, "/") || slices.ContainsFunc(n.Directives, backend.Directive.IsDeploymentSetting)
 	})
 	return s
 }

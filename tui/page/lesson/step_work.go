@@ -11,6 +11,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/lab/say"
+	"redislab/lab/view"
 	"redislab/tui/internal/step"
 )
 
@@ -165,7 +166,7 @@ func (m *stepModel) handleProgress(p kit.Progress) {
 	m.text.noteCommand(p.Typed.Cmd)
 	m.text.writeCommand(p.Typed.Cmd)
 	m.text.log.Reply(p.Typed.Reply)
-	if r, ok := lab.ParseRedirect(strings.TrimPrefix(p.Typed.Reply, "(error) ")); ok && m.run.session != nil {
+	if r, ok := view.ParseRedirect(strings.TrimPrefix(p.Typed.Reply, "(error) ")); ok && m.run.session != nil {
 		r.From = p.Typed.Cmd.Node
 		m.run.session.RecordRedirect(r)
 	}

@@ -11,6 +11,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/lab/backend"
+	"redislab/lab/view"
 	"redislab/tui/internal/step"
 )
 
@@ -38,12 +39,12 @@ func (w stepWorld) Effect(c kit.Cmd) (e step.Effect) {
 	spec, names := lab.LookupCommand(l.Shell().Equivalent(c.Line))
 	switch spec.Name {
 	case "kill", "stop":
-		e.States = []lab.NodeState{lab.StateKilled, lab.StateStopped}
+		e.States = []view.NodeState{view.StateKilled, view.StateStopped}
 		e.IsMoot = slices.ContainsFunc(names, w.isDeadOrGone)
 	case "restart", "resume":
-		e.States = []lab.NodeState{lab.StateUp}
+		e.States = []view.NodeState{view.StateUp}
 	case "pause":
-		e.States = []lab.NodeState{lab.StatePaused}
+		e.States = []view.NodeState{view.StatePaused}
 	default:
 		return e
 	}
@@ -56,17 +57,17 @@ func (w stepWorld) Effect(c kit.Cmd) (e step.Effect) {
 
 // isDeadOrGone reports whether a node's name, or "master", stands for no running node.
 func (w stepWorld) isDeadOrGone(name string) bool {
-	if name == string(lab.Master) {
+	if name == string(view.Master) {
 		return len(w.seen.view.Nodes) > 0 && !slices.ContainsFunc(w.seen.view.Nodes, isRunningMaster)
 	}
 	n := w.run.lab().Node(name)
 	if n != nil {
-		return n.State() == lab.StateKilled || n.State() == lab.StateStopped
+		return n.State() == view.StateKilled || n.State() == view.StateStopped
 	}
-	return slices.ContainsFunc(w.seen.topologySpec.Nodes, func(n lab.NodeSpec) bool { return n.ID == name })
+	return slices.ContainsFunc(w.seen.topologySpec.Nodes, func(n backend.NodeSpec) bool { return n.ID == name })
 }
 
-func isRunningMaster(n lab.NodeView) bool { return n.Role == lab.Master && !n.Ended() }
+func isRunningMaster(n view.NodeView) bool { return n.Role == view.Master && !n.Ended() }
 
 func (w stepWorld) EndsForGood(c kit.Cmd) bool {
 	l := w.run.lab()

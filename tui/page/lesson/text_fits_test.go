@@ -11,7 +11,7 @@ import (
 	"redislab/exercises/documents"
 	"redislab/exercises/kit"
 	"redislab/exercises/walkthrough"
-	"redislab/lab"
+	"redislab/lab/clock"
 	"redislab/tui/golden"
 	"redislab/tui/internal/step"
 	"redislab/tui/page"
@@ -24,12 +24,12 @@ type textOnlySession struct {
 	step kit.Step
 }
 
-func (r textOnlySession) Prose(l kit.Lang) string         { return r.Expand(r.page[l].Steps[r.step.Name].Body) }
-func (r textOnlySession) Commands() []kit.Cmd             { return r.expanded(r.step.Commands) }
-func (r textOnlySession) Look() []kit.Cmd                 { return r.expanded(r.step.Look) }
-func (r textOnlySession) Measures() []kit.Measure         { return nil }
-func (r textOnlySession) Trouble() kit.Trouble            { return kit.Trouble{} }
-func (r textOnlySession) Clock() (lab.ControlClock, bool) { return nil, false }
+func (r textOnlySession) Prose(l kit.Lang) string      { return r.Expand(r.page[l].Steps[r.step.Name].Body) }
+func (r textOnlySession) Commands() []kit.Cmd          { return r.expanded(r.step.Commands) }
+func (r textOnlySession) Look() []kit.Cmd              { return r.expanded(r.step.Look) }
+func (r textOnlySession) Measures() []kit.Measure      { return nil }
+func (r textOnlySession) Trouble() kit.Trouble         { return kit.Trouble{} }
+func (r textOnlySession) Clock() (clock.Control, bool) { return nil, false }
 
 func (r textOnlySession) expanded(cmds []kit.Cmd) (out []kit.Cmd) {
 	for _, c := range cmds {

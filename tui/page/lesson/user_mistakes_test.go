@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/page"
 	"redislab/tui/page/lesson/fake"
 )
@@ -34,7 +34,7 @@ func (d *driver) refreshView() *driver { return d.press("PING", "enter") }
 // If a node was killed between steps, the next step says so, and enter restores its beginning.
 func TestChangesBetweenStepsAreUndone(t *testing.T) {
 	d := newDriver(t, kit.Watch, kit.En, 80, 24).start().press("2", "enter")
-	d.s.StepTrouble = kit.Trouble{Changed: []kit.Change{{Node: "node-3", State: lab.StateKilled}}, Faults: []string{"cut node-1 node-2"}}
+	d.s.StepTrouble = kit.Trouble{Changed: []kit.Change{{Node: "node-3", State: view.StateKilled}}, Faults: []string{"cut node-1 node-2"}}
 	d.press("enter").wantText("node-3 killed, cut node-1 node-2", "[enter] reset this step")
 	d.s.StepTrouble = kit.Trouble{}
 	d.press("enter").wantText("Your own keys and changes are lost")
@@ -95,7 +95,7 @@ func TestAHiddenQuestionIsNotAnswered(t *testing.T) {
 // Letters go to the prompt, so the advice on how to undo a change includes the slash.
 func TestHelpForChangesFitsTheConsole(t *testing.T) {
 	d := newDriver(t, kit.Do, kit.En, 80, 24).start().press("2")
-	d.s.StepTrouble = kit.Trouble{Changed: []kit.Change{{Node: "node-3", State: lab.StateKilled}}}
+	d.s.StepTrouble = kit.Trouble{Changed: []kit.Change{{Node: "node-3", State: view.StateKilled}}}
 	d.refreshView().wantText("✗ Undo this with /f, or reset the step with /r: node-3 killed")
 }
 

@@ -11,7 +11,8 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/view"
 	"redislab/tui/page"
 	"redislab/tui/page/lesson"
 )
@@ -135,7 +136,7 @@ func TestFaultIsEchoed(t *testing.T) {
 
 func TestFaultsThatTheBackendLacks(t *testing.T) {
 	d := newDriver(t, kit.Watch, kit.En, 80, 24)
-	d.s.Caps = lab.Capabilities{Pause: true}
+	d.s.Caps = backend.Capabilities{Pause: true}
 	d.start().press("1", "/f")
 	d.wantText("cut          — not on this backend")
 	d.press("c")
@@ -148,7 +149,7 @@ func TestFaultsThatTheBackendLacks(t *testing.T) {
 
 func TestResumeIsOfferedForPausedNodesOnly(t *testing.T) {
 	d := newDriver(t, kit.Watch, kit.En, 80, 24)
-	d.s.LabView.Nodes[1].State = lab.StatePaused
+	d.s.LabView.Nodes[1].State = view.StatePaused
 	d.start().press("1", "/f", "u", "1", "2")
 	if calls := d.s.Calls(); calls[len(calls)-1] != "line resume node-2" {
 		t.Errorf("calls %v, want calls[len(calls)-1] = %q", calls, "line resume node-2")
@@ -264,7 +265,7 @@ func TestEventsKeepTheirPlace(t *testing.T) {
 	d := newDriver(t, kit.Watch, kit.En, 80, 24)
 	d.s.InitialEvents = nil
 	for i := range 60 {
-		d.s.InitialEvents = append(d.s.InitialEvents, lab.Event{Seq: uint64(i + 1), Kind: "k", Text: fmt.Sprintf("event-%d.", i)})
+		d.s.InitialEvents = append(d.s.InitialEvents, view.Event{Seq: uint64(i + 1), Kind: "k", Text: fmt.Sprintf("event-%d.", i)})
 	}
 	d.start().press("/e").wantText("Events 60", "event-59.", "▲")
 	d.press("pgup").wantText("▼")

@@ -1,7 +1,6 @@
 package lesson_test
 
 import (
-	"redislab/lab"
 	"redislab/lab/view"
 	"regexp"
 	"strings"
@@ -61,7 +60,7 @@ func TestAnOutageKeepsCountingWhenAllShardsFail(t *testing.T) {
 		p.do("kill node-1 node-5")
 		for range 5 {
 			for _, slot := range []int{0, 6000, 12000} {
-				client.Set(t.Context(), lab.KeyIn(slot), 1, 0)
+				client.Set(t.Context(), view.KeyIn(slot), 1, 0)
 			}
 			p.passTime(time.Second)
 		}

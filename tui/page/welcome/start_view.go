@@ -8,6 +8,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/practice"
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/tui/i18n"
 	"redislab/tui/page"
 	"redislab/tui/topo"
@@ -149,11 +150,11 @@ func (m *StartScreen) topologyPreview(t lab.Topology) func(w, h int) []string {
 
 // topologySymbols returns a sign for each node of a topology: masters, replicas, then sentinels.
 func topologySymbols(t lab.Topology) string {
-	count := map[lab.Role]int{}
+	count := map[view.Role]int{}
 	for _, n := range t.View().Nodes {
 		count[n.Role]++
 	}
-	symbols := strings.Repeat("● ", count[lab.Master]) + strings.Repeat("○ ", count[lab.Replica]) + strings.Repeat("◆ ", count[lab.SentinelRole])
+	symbols := strings.Repeat("● ", count[view.Master]) + strings.Repeat("○ ", count[view.Replica]) + strings.Repeat("◆ ", count[view.SentinelRole])
 	return strings.TrimSpace(symbols)
 }
 

@@ -22,7 +22,9 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/backend"
 	"redislab/lab/clock"
+	"redislab/lab/view"
 	"redislab/node/resp"
 	"redislab/tui/internal/savedtest"
 	"redislab/tui/page/lesson"
@@ -31,14 +33,14 @@ import (
 // Session is the fake session. Set its fields before you use it.
 type Session struct {
 	Ex               kit.Exercise
-	LabView          lab.View
+	LabView          view.View
 	StartErr         error
 	DoErr            error
 	SolveErrs        []error                 // one for each of the first calls of Solve
 	Answers          map[string]*kit.Outcome // by step
 	ProseByLang      map[kit.Lang]string
 	Placeholders     *strings.Replacer // fills in placeholders; nil leaves them as they are
-	Caps             lab.Capabilities
+	Caps             backend.Capabilities
 	LabClock         *clock.Controlled // nil if the clock cannot be controlled
 	StepTrouble      kit.Trouble
 	BusyPorts        []int                    // ports that other programs use
@@ -46,23 +48,23 @@ type Session struct {
 	SlowCheck        chan struct{}            // if not nil, Check reports a wait, sends a value, and waits for one back
 	Reply            func(string) string      // a node's reply to what a client sends; nil means +OK
 	LabLineReply     string                   // the reply to each line that the lab types; "" means OK
-	InitialEvents    []lab.Event              // events that exist from the start
+	InitialEvents    []view.Event             // events that exist from the start
 	MeasuresByStep   map[string][]kit.Measure // by step
 	RecordedScenario lab.Scenario             // everything that was done
-	Overload         lab.Overload             // what the results of checks report
+	Overload         view.Overload            // what the results of checks report
 
 	mu             sync.Mutex
 	stepIndex      int
 	failureByCheck map[int]string // what failing checks saw, by index
 	calls          []string
 	observer       func(kit.Progress)
-	subs           []chan lab.Event
+	subs           []chan view.Event
 	closeCount     int
 }
 
 // New returns a session whose checks all hold.
 func New(ex kit.Exercise) *Session {
-	return &Session{Ex: ex, failureByCheck: map[int]string{}, Caps: lab.Capabilities{Faults: true, OneWay: true, Delay: true, Pause: true, Events: true, ClockControl: true}}
+	return &Session{Ex: ex, failureByCheck: map[int]string{}, Caps: backend.Capabilities{Faults: true, OneWay: true, Delay: true, Pause: true, Events: true, ClockControl: true}}
 }
 
 var _ lesson.Session = (*Session)(nil)
@@ -274,7 +276,7 @@ func (s *Session) Close() error {
 }
 
 // View implements lesson.Lab.
-func (s *Session) View(context.Context) lab.View { return s.LabView }
+func (s *Session) View(context.Context) view.View { return s.LabView }
 
 // Probe implements lesson.Lab. The nodes know a few command names and have no keys.
 func (s *Session) Probe(_ context.Context, _ string, commands ...[]string) ([]resp.Value, error) {
@@ -324,30 +326,30 @@ func (s *Session) Dial(_ context.Context, addr string) (net.Conn, error) {
 }
 
 // Events implements lesson.Lab.
-func (s *Session) Events() []lab.Event { return s.InitialEvents }
+func (s *Session) Events() []view.Event { return s.InitialEvents }
 
 // Subscribe implements lesson.Lab.
-func (s *Session) Subscribe() (<-chan lab.Event, func()) {
+func (s *Session) Subscribe() (<-chan view.Event, func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	ch := make(chan lab.Event, 16)
+	ch := make(chan view.Event, 16)
 	s.subs = append(s.subs, ch)
 	return ch, func() {}
 }
 
 // RecordRedirect implements lesson.Lab.
-func (s *Session) RecordRedirect(r lab.Redirect) {
-	s.LabView.Redirects = append([]lab.Redirect{r}, s.LabView.Redirects...)
+func (s *Session) RecordRedirect(r view.Redirect) {
+	s.LabView.Redirects = append([]view.Redirect{r}, s.LabView.Redirects...)
 }
 
 // Observe implements lesson.Lab.
 func (s *Session) Observe(f func(kit.Progress)) { s.observer = f }
 
 // Capabilities implements lesson.Lab.
-func (s *Session) Capabilities() lab.Capabilities { return s.Caps }
+func (s *Session) Capabilities() backend.Capabilities { return s.Caps }
 
 // Clock implements lesson.Lab.
-func (s *Session) Clock() (lab.ControlClock, bool) {
+func (s *Session) Clock() (clock.Control, bool) {
 	if s.LabClock == nil {
 		return nil, false
 	}
