@@ -14,7 +14,7 @@ LINTED_SINCE = $(shell git log -1 --format=%H --diff-filter=A -- .golangci.yml 2
 # The programs say their version: make build VERSION=v0.3.0. The commit is part of it.
 VERSION ?=
 COMMIT = $(shell git describe --always --dirty --exclude '*' 2>/dev/null)
-LDFLAGS = -s -w -X redislab/node/product.Stamp=$(if $(VERSION),$(VERSION)+)$(COMMIT)
+LDFLAGS = -s -w -X redislab/node/base/product.Stamp=$(if $(VERSION),$(VERSION)+)$(COMMIT)
 
 # Images get this tag beside latest. What stands before their names: make image IMAGE_PREFIX=registry.example.com/team/
 IMAGE_TAG = $(subst +,-,$(or $(VERSION),$(COMMIT),devel))
@@ -29,10 +29,10 @@ SYSTEMS ?= windows darwin
 # thread. Inlining takes a third of the compiler's time, so only the packages in HOT get it: they serve commands, simulate and draw.
 # Keep go-redis out: since 9.23, its generic fields make the compiler write 2,900 methods again for each package that sees a client.
 HOT = std golang.org/x/crypto/... github.com/yuin/gopher-lua/... github.com/zeebo/... github.com/charmbracelet/x/ansi/... \
-	github.com/clipperhouse/... github.com/rivo/... github.com/mattn/go-runewidth redislab/node/... redislab/lab/... redislab/tui/widget
+	github.com/clipperhouse/... github.com/rivo/... github.com/mattn/go-runewidth redislab/node/... redislab/lab/... redislab/tui/internal/ui/widget
 # These are within HOT, but only direct or test the others.
-COLD = redislab/lab/twin/... redislab/lab/internal/deploy redislab/lab/control/... redislab/lab/labtest redislab/lab/lives \
-	redislab/lab/proc redislab/node/internal/wiretest redislab/node/internal/nodetest redislab/node/command/gen
+COLD = redislab/lab/twin/... redislab/lab/control/... redislab/lab/backend/conformance redislab/lab/internal/tests/lives \
+	redislab/lab/proc redislab/node/internal/wiretest redislab/node/internal/nodetest redislab/node/engine/command/gen
 export CGO_ENABLED ?= 0
 ifeq ($(MAKELEVEL),0)
 export GOFLAGS := '-gcflags=all=-dwarf=false -c=1 -l' $(foreach p,$(HOT),'-gcflags=$p=-dwarf=false -c=1') \
@@ -61,20 +61,20 @@ ARGS ?=
 CODE = $(wildcard lab node exercises tui docker .ci)
 PACKAGES = ./... ./.ci ./.ci/dist ./.ci/promise ./.ci/repo ./.ci/testmodule
 
-# The packages that the test targets take instead of all: make test PKG=./node/slot. Plain go test works too, but it lacks the flags above,
+# The packages that the test targets take instead of all: make test PKG=./node/redis/slot. Plain go test works too, but it lacks the flags above,
 # and so compiles everything again.
 PKG ?=
 TESTED = $(or $(PKG),$(PACKAGES))
 
 # What runs more than one goroutine on the same data. Short runs do without real Redis, in which no race can be found, and
 # take a part of the lessons, in simulated time only.
-RACE_PACKAGES = ./exercises/... ./node/internal/wiretest ./node/host ./node/link ./node/transport ./node/persist ./lab/... \
-	./tui/session ./tui/headless ./tui/roster ./tui/web ./tui/internal/savedtest ./tui/internal/assertions
+RACE_PACKAGES = ./exercises/... ./node/internal/wiretest ./node/io/host ./node/io/link ./node/io/transport ./node/engine/persist ./lab/... \
+	./tui/internal/lesson/session ./tui/internal/lesson/headless ./tui/internal/class/roster ./tui/internal/class/web ./tui/internal/lesson/savedtest ./tui/internal/lesson/assertions
 # The sample leaves out what only computes or plays more of the same on those nodes, such as evidence, twin and most chapters.
-RACE_SAMPLE = $(filter ./node/%,$(RACE_PACKAGES)) ./lab/inproc ./lab ./exercises ./exercises/kit ./tui/session ./tui/roster \
-	./lab/clock ./lab/control ./lab/miniredis ./lab/netfault ./lab/proc \
-	./lab/internal/balancer ./lab/internal/eventlog ./lab/internal/forward ./lab/internal/gateway ./lab/internal/ledger \
-	./lab/internal/lifetime ./lab/internal/load ./lab/internal/tap ./lab/internal/traffic
+RACE_SAMPLE = $(filter ./node/%,$(RACE_PACKAGES)) ./lab/inproc ./lab ./exercises ./exercises/kit ./tui/internal/lesson/session ./tui/internal/class/roster \
+	./lab/base/clock ./lab/control ./lab/miniredis ./lab/backend/netfault ./lab/proc \
+	./lab/internal/faults/balancer ./lab/internal/nodes/eventlog ./lab/internal/sockets/forward ./lab/internal/clients/gateway ./lab/internal/clients/ledger \
+	./lab/internal/runtime/lifetime ./lab/internal/clients/load ./lab/internal/clients/tap ./lab/internal/clients/traffic
 # These tests of package lab play many similar scenarios.
 RACE_SWEEPS = ^Test(SeededScenariosRepeat|PassMustBeEarned|EveryExpectation)
 
@@ -119,7 +119,7 @@ ifeq ($(DOCUMENT),)
 	@echo "  bin/redislab up $(TOPOLOGY) $(CONTAINER_BACKEND)"
 endif
 
-# `go doc ./node/testset` says how a test names its set.
+# `go doc ./node/testkit/testset` says how a test names its set.
 test: ## run the tests that need only Go, with the lessons in simulated time (PKG=./lab TESTFLAGS=-v)
 	REDISLAB_TESTS= $(KEEP_PAGES) $(TEST) $(FEWER_PACKAGES) $(TESTED) $(TESTFLAGS)
 
@@ -162,23 +162,23 @@ race-sample: ## the part of make race that CI runs: the tests of make test, in f
 	REDISLAB_TESTS= GOMAXPROCS=2 CGO_ENABLED=1 $(KEEP_PAGES) $(TEST) -race -short -p 3 -skip '$(RACE_SWEEPS)' $(TESTFLAGS) $(RACE_SAMPLE)
 
 picture: ## film the tour for the README's animated picture (two minutes)
-	$(GO) test ./tui/cli -count=1 -run TestPicture -picture ../screen.svg
+	$(GO) test ./tui/internal/cli -count=1 -run TestPicture -picture ../../screen.svg
 
 screens: ## write screenshots of an election, a split brain, a reshard and hash tags to bin/screens (ten minutes)
 	mkdir -p bin/screens
-	$(GO) test ./tui/cli -count=1 -timeout 30m -run TestScreenshots -screens ../../bin/screens
+	$(GO) test ./tui/internal/cli -count=1 -timeout 30m -run TestScreenshots -screens ../../../bin/screens
 
 bench: ## measure against redis-server in one interleaved run (ARGS=--help)
-	@$(GO) run ./node/bench $(ARGS)
+	@$(GO) run ./node/cmd/bench $(ARGS)
 
 compat: ## compare the server with real Redis; no test may be skipped because Redis is missing
-	REDISLAB_TESTS=all CI=true $(GOTESTSUM) './node/... ./lab/proc ./lab/lives ./tui/console' $(TESTLIMITS) -count=1 $(TESTFLAGS)
+	REDISLAB_TESTS=all CI=true $(GOTESTSUM) './node/... ./lab/proc ./lab/internal/tests/lives ./tui/internal/lesson/console' $(TESTLIMITS) -count=1 $(TESTFLAGS)
 
 lives: ## run three soak tests, each for LIVES (1h): with processes, in simulated time, and on clusters (ARGS='-lives.seed 100')
-	REDISLAB_TESTS=all $(TEST) -count=1 -v -timeout 0 $(TESTFLAGS) -run 'Lives$$' ./lab/lives -args -lives.for $(LIVES) $(ARGS)
+	REDISLAB_TESTS=all $(TEST) -count=1 -v -timeout 0 $(TESTFLAGS) -run 'Lives$$' ./lab/internal/tests/lives -args -lives.for $(LIVES) $(ARGS)
 
 explore: export REDISLAB_TESTS = release
-explore: ## run the fault search at length, and measure the figures in lab/MEASUREMENTS.md (SEED=1)
+explore: ## run the fault search at length, and measure the figures in lab/docs/MEASUREMENTS.md (SEED=1)
 	$(TEST) -count=1 -v -timeout 0 -run Trial ./lab/explore
 	REDISLAB_SEED=$(SEED) $(TEST) -count=1 -v -run TestFlawsAreFound ./lab/explore
 	REDISLAB_SCHEDULES=10000 $(TEST) -count=1 -v -timeout 0 -run CorrectedServices ./lab/explore

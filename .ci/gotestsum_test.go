@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // trial is a test whose first run goes wrong as its body says. Its second run passes.
@@ -18,7 +18,7 @@ import (
 	"os"
 	"testing"
 
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 func TestTrial(t *testing.T) {

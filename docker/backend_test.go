@@ -9,8 +9,8 @@ import (
 	"redislab/exercises"
 	"redislab/exercises/kit"
 	"redislab/lab/backend"
-	"redislab/lab/labtest"
-	"redislab/node/testset"
+	"redislab/lab/backend/conformance"
+	"redislab/node/testkit/testset"
 )
 
 func ourNodesBackend(t testing.TB) backend.Backend {
@@ -41,8 +41,8 @@ func realRedisBackend(t testing.TB) backend.Backend {
 func TestConformance(t *testing.T) {
 	testset.Release.Only(t)
 	skipWithoutEngine(t)
-	t.Run("mounted", func(t *testing.T) { labtest.Run(t, labtest.Subject{New: ourNodesBackend}) })
-	t.Run("copied", func(t *testing.T) { labtest.Run(t, labtest.Subject{New: fileCopyingBackend}) })
+	t.Run("mounted", func(t *testing.T) { conformance.Run(t, conformance.Subject{New: ourNodesBackend}) })
+	t.Run("copied", func(t *testing.T) { conformance.Run(t, conformance.Subject{New: fileCopyingBackend}) })
 }
 
 // maxParallelLessons is low because every byte of a lab passes the relay: more lessons would only starve each other.

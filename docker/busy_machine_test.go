@@ -15,7 +15,7 @@ import (
 	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/lab/proc"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // keepMachineBusy runs ten busy processes for each core until the test ends. They also end with the test's process.

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 var startCount = flag.Int("ups", 0, "how often to start each compose and stack file, with the image of make image; stacks need a swarm")

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"redislab/docker"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // TestLabOnAContext needs a process of its own, since testcontainers-go chooses its engine once.

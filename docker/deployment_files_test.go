@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"redislab/node/config"
+	"redislab/node/engine/config"
 )
 
 func mustReadFile(t *testing.T, file string) string {

@@ -16,7 +16,7 @@ import (
 	"github.com/moby/moby/client"
 	"github.com/testcontainers/testcontainers-go"
 
-	"redislab/docker/mirror"
+	"redislab/docker/internal/mirror"
 	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/proc"

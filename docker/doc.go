@@ -21,7 +21,7 @@
 //		checkMyService(t, client)
 //	}
 //
-// ClusterStateReloadInterval lets the client leave a frozen master sooner: see lab/TESTS.md#clusters.
+// ClusterStateReloadInterval lets the client leave a frozen master sooner: see lab/docs/TESTS.md#clusters.
 //
 // A node has the same address on this machine and in the containers, and all connections go through the lab, which can
 // break them. A container of your own reaches the nodes through [WithNetwork], or joins their network with

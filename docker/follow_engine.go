@@ -12,7 +12,7 @@ import (
 	"github.com/moby/moby/client"
 
 	"redislab/lab/backend"
-	"redislab/lab/clock"
+	"redislab/lab/base/clock"
 	"redislab/lab/view"
 )
 

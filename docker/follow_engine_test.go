@@ -13,8 +13,8 @@ import (
 
 	"redislab/docker"
 	"redislab/lab"
-	"redislab/node/event"
-	"redislab/node/testset"
+	"redislab/node/redis/event"
+	"redislab/node/testkit/testset"
 )
 
 // act runs "docker VERB" or the lab's VERB on a node.

@@ -15,7 +15,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/docker"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 const testTimeout = time.Minute

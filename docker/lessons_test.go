@@ -9,7 +9,7 @@ import (
 	"redislab/docker"
 	"redislab/exercises"
 	"redislab/exercises/kit"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // The faults are the Docker commands that the lesson page shows.

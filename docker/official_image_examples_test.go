@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // testOfficialExamples runs compose files that were written for the official Redis image. The set All runs the first one with the last image.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"redislab/docker"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // tracedEnvVar tells the test binary that its connections are being traced.

@@ -11,8 +11,8 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/backend"
-	"redislab/lab/textfile"
-	"redislab/node/config/confline"
+	"redislab/lab/base/textfile"
+	"redislab/node/redis/confline"
 )
 
 // settings is what options change.

@@ -15,7 +15,7 @@ import (
 
 	"redislab/docker"
 	"redislab/lab/proc"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 func writeTestFile(t *testing.T, name, text string) string {

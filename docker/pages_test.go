@@ -17,7 +17,7 @@ import (
 	"testing"
 
 	"redislab/docker"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // pageExample is a code block of the manual. Either a test runs it, or there is a reason why none can.

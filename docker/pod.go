@@ -22,7 +22,7 @@ import (
 
 	"redislab/docker/relay"
 	"redislab/lab"
-	"redislab/lab/netfault"
+	"redislab/lab/backend/netfault"
 	"redislab/lab/proc"
 )
 

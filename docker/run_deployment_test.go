@@ -13,7 +13,7 @@ import (
 
 	"redislab/docker"
 	"redislab/lab"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // clientFromURL connects like a program that was given the connection string and knows nothing about the lab.

@@ -18,7 +18,7 @@ import (
 	"redislab/lab/miniredis"
 	"redislab/lab/proc"
 	"redislab/lab/sweep"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // This file is here because only this package may import every way to start a lab.

@@ -22,7 +22,7 @@ import (
 
 	"redislab/docker"
 	"redislab/lab"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // ciJobEnvVar tells the test binary that it runs as somebody's CI job. Its value is the path of the service's program.

@@ -13,7 +13,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/inproc"
 	"redislab/lab/sweep"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // TestSweep finds a double write on the server of an image. The sweep has a process of its own, whose leftovers can be

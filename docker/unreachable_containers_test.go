@@ -13,7 +13,7 @@ import (
 	"redislab/docker"
 	"redislab/exercises"
 	"redislab/exercises/kit"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // isolatedEnvVar tells the test binary that it runs in a network namespace of its own.

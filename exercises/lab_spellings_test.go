@@ -6,7 +6,7 @@ import (
 	"redislab/exercises"
 	"redislab/exercises/internal/lessontest"
 	"redislab/exercises/kit"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // Checks judge the outcome, so the lab's own commands solve the steps that teach Redis's programs.

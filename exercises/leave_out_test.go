@@ -9,7 +9,7 @@ import (
 	"redislab/exercises"
 	"redislab/exercises/kit"
 	"redislab/lab/inproc"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 var onlyLooksOrWaits = regexp.MustCompile(`^(wait|GET|STRLEN|ACL DRYRUN|CLUSTER (MYID|GETKEYSINSLOT)|` +

@@ -13,8 +13,8 @@ import (
 	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/lab/proc"
-	"redislab/node/testset"
-	"redislab/node/version"
+	"redislab/node/redis/version"
+	"redislab/node/testkit/testset"
 )
 
 func simulatedBackend(testing.TB) backend.Backend { return inproc.Sim() }

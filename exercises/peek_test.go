@@ -11,7 +11,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/lab/inproc"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // The screen peeks at the checks while the learner works. That must neither solve a step nor spoil it.

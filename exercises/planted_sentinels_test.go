@@ -17,7 +17,7 @@ func oldMasterIsDemoted(check string) claim {
 	return claim{
 		step: "return", teaches: "a sentinel tells the old master to replicate the new one",
 		bug:  "a second master is left alone",
-		file: "sentinel/info.go", right: "wait := 4 * m.timing.PublishPeriod", extra: "return",
+		file: "machine/sentinel/info.go", right: "wait := 4 * m.timing.PublishPeriod", extra: "return",
 		check: check,
 	}
 }
@@ -26,7 +26,7 @@ func settingIsSaved() claim {
 	return claim{
 		step: "routine", teaches: "a sentinel saves a changed setting in its file by itself",
 		bug:  "SENTINEL SET doesn't save",
-		file: "sentinel/command_set.go", right: "m.saveAndReplyOK(a)", extra: "a.OK(); return",
+		file: "machine/sentinel/command_set.go", right: "m.saveAndReplyOK(a)", extra: "a.OK(); return",
 		late: true, check: "also in its file",
 	}
 }
@@ -36,19 +36,19 @@ func buildSentinelsClaims() []claim {
 		{
 			step: "start", teaches: "a sentinel waits 30 seconds for a silent master by default",
 			bug:  "the default is 3 seconds",
-			file: "sentinel/timing.go", after: `"DEFAULT-DOWN-AFTER"`, right: "30 * time.Second", wrong: "3 * time.Second",
+			file: "machine/sentinel/timing.go", after: `"DEFAULT-DOWN-AFTER"`, right: "30 * time.Second", wrong: "3 * time.Second",
 			check: "every sentinel reports port",
 		},
 		{
 			step: "ask", teaches: "a sentinel reads the replicas from the master's INFO",
 			bug:  "the replicas in INFO are ignored",
-			file: "sentinel/info.go", right: "m.discoverReplica(inst.group, value)",
+			file: "machine/sentinel/info.go", right: "m.discoverReplica(inst.group, value)",
 			check: "num-slaves 2",
 		},
 		{
 			step: "kill", teaches: "the sentinels point the other replica at the new master",
 			bug:  "the other replica keeps its dead master",
-			file: "sentinel/link.go", right: `host, port := "NO", "ONE"`,
+			file: "machine/sentinel/link.go", right: `host, port := "NO", "ONE"`,
 			extra: "if master != nil { return true }",
 			check: failoverCheck,
 		},
@@ -56,7 +56,7 @@ func buildSentinelsClaims() []claim {
 		{
 			step: "return", teaches: "there are two masters for about ten seconds",
 			bug:  "the old master is demoted after a minute",
-			file: "sentinel/info.go", right: "4 * m.timing.PublishPeriod", wrong: "time.Minute",
+			file: "machine/sentinel/info.go", right: "4 * m.timing.PublishPeriod", wrong: "time.Minute",
 			check: "master_link_status",
 		},
 	}
@@ -67,14 +67,14 @@ func findTheMasterClaims() []claim {
 		{
 			step: "address", teaches: "a sentinel gives the master's address",
 			bug:  "a sentinel gives a replica's address",
-			file: "sentinel/command_query.go", right: "g.currentMasterAddr()",
+			file: "machine/sentinel/command_query.go", right: "g.currentMasterAddr()",
 			wrong: "append(slices.Clone(g.replicas), g.instance)[0].addr",
 			late:  true, check: "sentinel-1 gives the address of node-1",
 		},
 		{
 			step: "outage", teaches: "the sentinels wait for down-after-milliseconds",
 			bug:  "a master without a connection is down at once",
-			file: "sentinel/down_detection.go", right: "m.silentFor(inst) > inst.downAfter",
+			file: "machine/sentinel/down_detection.go", right: "m.silentFor(inst) > inst.downAfter",
 			wrong: "m.silentFor(inst) > inst.downAfter || inst.link.disconnected", late: true,
 			check: failoverCheck,
 		},
@@ -82,13 +82,13 @@ func findTheMasterClaims() []claim {
 		{
 			step: "routine", teaches: "sentinel ckquorum says whether a sentinel could fail over",
 			bug:  "CKQUORUM counts no other sentinel",
-			file: "sentinel/command_query.go", after: "usable := ", right: "g.countUsableSentinels()", wrong: "1",
+			file: "machine/sentinel/command_query.go", after: "usable := ", right: "g.countUsableSentinels()", wrong: "1",
 			late: true, check: "sentinel-1 has parallel-syncs 2",
 		},
 		{
 			step: "ask-again", teaches: "after a failover, a sentinel gives the new address",
 			bug:  "a sentinel gives the address of a former master",
-			file: "sentinel/command_query.go", right: "g.currentMasterAddr()",
+			file: "machine/sentinel/command_query.go", right: "g.currentMasterAddr()",
 			wrong: "append(slices.Clone(g.replicas), g.instance)[0].addr",
 			late:  true, check: "sentinel-1 gives the address of",
 		},
@@ -100,38 +100,38 @@ func sentinelMessagesClaims() []claim {
 		{
 			step: "links", teaches: "a sentinel opens a command link and a subscription link",
 			bug:  "the second link doesn't subscribe",
-			file: "sentinel/link.go", right: `m.conns.sendOn(l.pubsubConn, inst, Subscribe, "SUBSCRIBE", helloChannel)`,
+			file: "machine/sentinel/link.go", right: `m.conns.sendOn(l.pubsubConn, inst, Subscribe, "SUBSCRIBE", helloChannel)`,
 			check: "a cmd and a pubsub link",
 		},
 		{
 			step: "hello", teaches: "sentinels find each other by their hellos",
 			bug:  "hellos are ignored",
-			file: "sentinel/hello.go", right: "!strings.Contains(payload, m.myID)", wrong: "false",
+			file: "machine/sentinel/hello.go", right: "!strings.Contains(payload, m.myID)", wrong: "false",
 			check: "num-other-sentinels 2",
 		},
 		{
 			step: "hello", teaches: "a sentinel says hello every 2 s",
 			bug:  "a sentinel says hello every 5 s",
-			file: "sentinel/periodic_commands.go", right: "m.now.Sub(inst.lastHelloSentAt) > m.timing.PublishPeriod",
+			file: "machine/sentinel/periodic_commands.go", right: "m.now.Sub(inst.lastHelloSentAt) > m.timing.PublishPeriod",
 			wrong: "m.now.Sub(inst.lastHelloSentAt) > 5*time.Second",
 			check: "num-other-sentinels 2",
 		},
 		{
 			step: "opinion", teaches: "one opinion is below the quorum of 2",
 			bug:  "one opinion is enough",
-			file: "sentinel/down_detection.go", right: "agree >= g.Quorum", wrong: "true",
+			file: "machine/sentinel/down_detection.go", right: "agree >= g.Quorum", wrong: "true",
 			check: "subjectively down, but no more",
 		},
 		{
 			step: "opinion", teaches: "a sentinel pings each node every second",
 			bug:  "a sentinel pings every 2 s",
-			file: "sentinel/periodic_commands.go", right: "min(inst.downAfter, t.PingPeriod)", wrong: "2 * t.PingPeriod",
+			file: "machine/sentinel/periodic_commands.go", right: "min(inst.downAfter, t.PingPeriod)", wrong: "2 * t.PingPeriod",
 			check: "subjectively down, but no more",
 		},
 		{
 			step: "elect", teaches: "a majority elects the leader",
 			bug:  "a sentinel's own vote is enough",
-			file: "sentinel/vote.go", right: "t.maxVotes < g.votesNeeded()", wrong: "t.maxVotes < 1",
+			file: "machine/sentinel/vote.go", right: "t.maxVotes < g.votesNeeded()", wrong: "t.maxVotes < 1",
 			check: failoverCheck,
 		},
 		oldMasterIsDemoted("node-1 is an attached replica"),
@@ -143,21 +143,21 @@ func deploySentinelsClaims() []claim {
 		{
 			step: "replica-dies", teaches: "a dead replica is marked s_down",
 			bug:  "only masters are marked",
-			file: "sentinel/down_detection.go", right: "m.isSubjectivelyDown(inst)",
+			file: "machine/sentinel/down_detection.go", right: "m.isSubjectivelyDown(inst)",
 			wrong: "m.isSubjectivelyDown(inst) && inst.role != Replica",
 			check: "marks node-3 as s_down",
 		},
 		{
 			step: "master-dies", teaches: "a master is objectively down once the quorum has missed it",
 			bug:  "one sentinel is a quorum",
-			file: "sentinel/down_detection.go", right: "agree >= g.Quorum", wrong: "true",
+			file: "machine/sentinel/down_detection.go", right: "agree >= g.Quorum", wrong: "true",
 			check: failoverCheck,
 		},
 		settingIsSaved(),
 		{
 			step: "majority", teaches: "two of four sentinels can't elect a leader",
 			bug:  "only the living sentinels count",
-			file: "sentinel/vote.go", right: "t.maxVotes < g.votesNeeded()",
+			file: "machine/sentinel/vote.go", right: "t.maxVotes < g.votesNeeded()",
 			wrong: "t.maxVotes < max(g.Quorum, g.countUsableSentinels()/2+1)", late: true,
 			check: "no leader is elected",
 		},

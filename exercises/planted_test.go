@@ -18,8 +18,8 @@ import (
 	"redislab/exercises/documents"
 	"redislab/exercises/kit"
 	"redislab/lab/inproc"
-	"redislab/node/planted"
-	"redislab/node/testset"
+	"redislab/node/testkit/planted"
+	"redislab/node/testkit/testset"
 )
 
 // claim is something that a step teaches, with a bug in our nodes that makes it false.

@@ -7,7 +7,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab/inproc"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // readingPause is how long some people read or talk between two steps.

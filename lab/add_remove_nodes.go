@@ -4,11 +4,11 @@ import (
 	"context"
 	"errors"
 
-	"redislab/lab/internal/goredis"
-	"redislab/lab/internal/members"
+	"redislab/lab/internal/clients/goredis"
+	"redislab/lab/internal/nodes/members"
 	"redislab/lab/say"
 	"redislab/lab/view"
-	admin "redislab/node/clusteradmin"
+	admin "redislab/node/client/clusteradmin"
 )
 
 // AddNode starts one more node. Its master, if any, must be in the lab. A node in cluster mode joins the cluster, unless it is to be

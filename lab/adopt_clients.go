@@ -6,10 +6,10 @@ import (
 	"sync"
 	"testing"
 
-	"redislab/lab/internal/adopt"
-	"redislab/lab/internal/caller"
-	"redislab/lab/netfault/rule"
+	"redislab/lab/internal/clients/adopt"
+	"redislab/lab/internal/runtime/caller"
 	"redislab/lab/view"
+	"redislab/lab/view/rule"
 
 	"github.com/redis/go-redis/v9"
 )

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"redislab/lab/backend"
-	"redislab/lab/internal/faultlog"
+	"redislab/lab/internal/faults/faultlog"
 	"redislab/lab/say"
 )
 

@@ -2,9 +2,9 @@ package lab
 
 import (
 	"redislab/lab/backend"
-	"redislab/lab/clock"
-	"redislab/lab/netfault"
-	"redislab/lab/netfault/rule"
+	"redislab/lab/backend/netfault"
+	"redislab/lab/base/clock"
+	"redislab/lab/view/rule"
 )
 
 // The types in this file save a user's test the import of package backend. Our own code uses the names there.

@@ -10,9 +10,9 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"redislab/lab/internal/goredis"
-	"redislab/lab/internal/history"
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/clients/goredis"
+	"redislab/lab/internal/clients/history"
 )
 
 // Bind ties a lab from [Start] to a test, and closes the lab when that test ends. Call it before you use the lab.

@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"redislab/lab/backend"
-	"redislab/lab/internal/faultlog"
-	"redislab/lab/internal/meter"
-	"redislab/lab/netfault/rule"
+	"redislab/lab/internal/faults/faultlog"
+	"redislab/lab/internal/sockets/meter"
 	"redislab/lab/say"
+	"redislab/lab/view/rule"
 )
 
 // Answer makes a node answer some commands of clients with an error, late, or not at all. This lasts until [Lab.Heal], or for a.Times

@@ -18,9 +18,9 @@ import (
 	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/inproc"
-	"redislab/lab/internal/testkit"
+	"redislab/lab/internal/tests/testkit"
 	"redislab/lab/say"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // nodeScript plays steps on a lab, and on the labs that continue from its checkpoints.

@@ -14,8 +14,8 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
-	"redislab/lab/internal/testkit"
-	"redislab/node/version"
+	"redislab/lab/internal/tests/testkit"
+	"redislab/node/redis/version"
 )
 
 func TestTTLsRunAfterCheckpointButNotAfterRemember(t *testing.T) {

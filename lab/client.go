@@ -9,8 +9,8 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"redislab/lab/internal/goredis"
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/clients/goredis"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

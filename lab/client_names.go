@@ -4,8 +4,8 @@ import (
 	"slices"
 	"sync"
 
-	"redislab/lab/internal/lists"
-	"redislab/lab/netfault/rule"
+	"redislab/lab/base/lists"
+	"redislab/lab/view/rule"
 )
 
 // clientNames keeps the names under which clients have dialed, to find faults on clients that never existed.

@@ -13,10 +13,10 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"redislab/lab/internal/goredis"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/load"
-	"redislab/lab/internal/outage"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/clients/goredis"
+	"redislab/lab/internal/clients/load"
+	"redislab/lab/internal/clients/outage"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

@@ -6,10 +6,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/load"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/clients/load"
 	"redislab/lab/view"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // observerSet keeps a lab's observers in the order of their start. Each load has one, which leads to its generator.

@@ -5,12 +5,12 @@ import (
 	"slices"
 	"testing"
 
-	"redislab/lab/internal/adopt"
-	"redislab/lab/internal/simtime"
-	"redislab/lab/internal/socket"
-	"redislab/lab/netfault"
-	"redislab/lab/netfault/rule"
+	"redislab/lab/backend/netfault"
+	"redislab/lab/internal/clients/adopt"
+	"redislab/lab/internal/runtime/simtime"
+	"redislab/lab/internal/sockets/socket"
 	"redislab/lab/view"
+	"redislab/lab/view/rule"
 )
 
 // Softening is a way in which the lab has made a fault milder, mostly because a client would have stopped simulated

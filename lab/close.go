@@ -7,10 +7,10 @@ import (
 	"slices"
 	"sync"
 
-	"redislab/lab/internal/caller"
-	"redislab/lab/internal/lifetime"
+	"redislab/lab/internal/runtime/caller"
+	"redislab/lab/internal/runtime/lifetime"
 	"redislab/lab/say"
-	"redislab/node/files"
+	"redislab/node/base/files"
 )
 
 // ErrClosed is the error for using a lab after Close.

@@ -6,9 +6,9 @@ import (
 	"sync"
 	"time"
 
-	"redislab/lab/internal/recorder"
+	"redislab/lab/internal/nodes/recorder"
 	"redislab/lab/message"
-	"redislab/node/cluster/bus"
+	"redislab/node/redis/bus"
 )
 
 // BusRecorder records the packets that the nodes of a cluster send each other.

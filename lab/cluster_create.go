@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"context"
 
-	"redislab/lab/internal/clusteradmin"
-	"redislab/lab/internal/goredis"
+	"redislab/lab/internal/clients/goredis"
+	"redislab/lab/internal/commands/clusteradmin"
 	"redislab/lab/say"
-	admin "redislab/node/clusteradmin"
+	admin "redislab/node/client/clusteradmin"
 )
 
 // CreateCluster makes a cluster of [Topology.Unassembled] nodes, with the slots and replicas of the lab's topology, and returns when it

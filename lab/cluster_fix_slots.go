@@ -8,10 +8,10 @@ import (
 	"strings"
 	"time"
 
-	"redislab/lab/internal/clusteradmin"
+	"redislab/lab/internal/commands/clusteradmin"
 	"redislab/lab/say"
 	"redislab/lab/view"
-	admin "redislab/node/clusteradmin"
+	admin "redislab/node/client/clusteradmin"
 )
 
 // finishSlotMoves closes the open slots, or returns why it can't do so now.

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"time"
 
-	"redislab/lab/internal/clusteradmin"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/members"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/commands/clusteradmin"
+	"redislab/lab/internal/nodes/members"
 	"redislab/lab/say"
 )
 

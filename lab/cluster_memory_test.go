@@ -9,7 +9,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
-	"redislab/node/sparse"
+	"redislab/node/base/sparse"
 )
 
 // A seeded cluster starts at one instant of simulated time, so whatever a link needs while it connects, all links need at once.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"os"
 
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

@@ -9,9 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/lab/internal/nodeconf"
+	"redislab/lab/internal/nodes/nodeconf"
 	"redislab/lab/say"
-	"redislab/node/files"
+	"redislab/node/base/files"
 )
 
 // writeNodesConfs writes a nodes.conf for each node of the cluster, so that it knows the others when it starts. A node that has one from an

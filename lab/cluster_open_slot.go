@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"strconv"
 
-	"redislab/lab/internal/clusteradmin"
+	"redislab/lab/internal/commands/clusteradmin"
 	"redislab/lab/say"
 	"redislab/lab/view"
-	admin "redislab/node/clusteradmin"
+	admin "redislab/node/client/clusteradmin"
 )
 
 // SlotMove is an open slot: it is moving from one master to another. The target serves the keys that have arrived, after ASKING; the

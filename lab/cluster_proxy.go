@@ -3,8 +3,8 @@ package lab
 import (
 	"sync"
 
-	"redislab/lab/internal/balancer"
-	"redislab/lab/internal/slotproxy"
+	"redislab/lab/internal/faults/balancer"
+	"redislab/lab/internal/faults/slotproxy"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

@@ -8,10 +8,10 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"redislab/lab/internal/clusteradmin"
+	"redislab/lab/internal/commands/clusteradmin"
 	"redislab/lab/say"
 	"redislab/lab/view"
-	admin "redislab/node/clusteradmin"
+	admin "redislab/node/client/clusteradmin"
 )
 
 // Move says which slots a master gets: either Slots, or Count slots of the node From.

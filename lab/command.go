@@ -5,7 +5,7 @@ import (
 	"errors"
 	"strings"
 
-	"redislab/lab/internal/program"
+	"redislab/lab/internal/commands/program"
 	"redislab/lab/say"
 )
 

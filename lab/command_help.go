@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
 )
 
 // Usage lists the commands with their arguments.

@@ -10,11 +10,11 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/members"
-	"redislab/lab/internal/topology"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/nodes/members"
+	"redislab/lab/internal/nodes/topology"
 	"redislab/lab/say"
-	"redislab/node/files"
+	"redislab/node/base/files"
 )
 
 // newNodeRequest is a parsed "new-node".

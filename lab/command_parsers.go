@@ -7,14 +7,14 @@ import (
 	"time"
 
 	"redislab/lab/backend"
-	"redislab/lab/clock"
-	"redislab/lab/internal/bytesize"
-	"redislab/lab/internal/caller"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/load"
-	"redislab/lab/netfault/rule"
+	"redislab/lab/base/bytesize"
+	"redislab/lab/base/clock"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/clients/load"
+	"redislab/lab/internal/runtime/caller"
 	"redislab/lab/say"
 	"redislab/lab/view"
+	"redislab/lab/view/rule"
 )
 
 func ignoringContext(f func(*Node) error) func(*Node, context.Context) error {

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"redislab/lab/internal/members"
+	"redislab/lab/internal/nodes/members"
 	"redislab/lab/say"
-	admin "redislab/node/clusteradmin"
+	admin "redislab/node/client/clusteradmin"
 )
 
 // parseRemoveNode parses "remove-node". Its answer says what is left to do, and what the deployment can no longer do.

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"redislab/lab/backend"
-	"redislab/lab/internal/fault"
-	"redislab/lab/internal/faultlog"
-	"redislab/lab/netfault/rule"
+	"redislab/lab/internal/faults/fault"
+	"redislab/lab/internal/faults/faultlog"
 	"redislab/lab/say"
+	"redislab/lab/view/rule"
 )
 
 // CommandSpec is an entry in the table of faults and other commands. The parser, scenarios, the help, the faults menu, the search, saved

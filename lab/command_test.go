@@ -13,8 +13,8 @@ import (
 	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/inproc"
-	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
+	"redislab/lab/view/rule"
 	"redislab/node/resp"
 )
 

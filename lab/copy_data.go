@@ -8,9 +8,9 @@ import (
 	"slices"
 
 	"redislab/lab/backend"
-	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
 	"redislab/lab/view"
+	"redislab/lab/view/rule"
 )
 
 // CopyData gives each node a folder below dir with a copy of its files, except for its log. The snapshot in that copy

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"redislab/lab/view"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // crashReports collects the reports of nodes that ended because of a bug in their own code.

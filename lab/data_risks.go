@@ -3,9 +3,9 @@ package lab
 import (
 	"context"
 
-	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
 	"redislab/lab/view"
+	"redislab/lab/view/rule"
 )
 
 // DataRisks returns a fresh view, and what could still take data from the masters in it without any further fault.

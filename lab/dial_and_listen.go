@@ -10,15 +10,15 @@ import (
 	"time"
 
 	"redislab/lab/backend"
-	"redislab/lab/internal/adminconn"
-	"redislab/lab/internal/adopt"
-	"redislab/lab/internal/caller"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/peek"
-	"redislab/lab/internal/socket"
-	"redislab/lab/netfault/rule"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/clients/adopt"
+	"redislab/lab/internal/nodes/adminconn"
+	"redislab/lab/internal/runtime/caller"
+	"redislab/lab/internal/sockets/peek"
+	"redislab/lab/internal/sockets/socket"
 	"redislab/lab/say"
 	"redislab/lab/view"
+	"redislab/lab/view/rule"
 )
 
 // Dialer returns a function that connects clients of any kind to the lab's nodes. They appear on the lab's network under the name end, so

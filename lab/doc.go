@@ -64,7 +64,7 @@
 //
 // Closing a lab deletes its files, unless you gave [Dir]. [Run] closes the lab in a test cleanup.
 //
-// The manual is lab/TESTS.md. A program that was written against an earlier release keeps working, as
+// The manual is lab/docs/TESTS.md. A program that was written against an earlier release keeps working, as
 // tui/UPGRADING.md#what-stays-compatible promises.
 //
 // # Sub-packages

@@ -11,10 +11,10 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab/backend"
-	"redislab/lab/internal/adminconn"
-	"redislab/lab/internal/balancer"
-	"redislab/lab/internal/census"
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/faults/balancer"
+	"redislab/lab/internal/nodes/adminconn"
+	"redislab/lab/internal/sockets/census"
 	"redislab/lab/view"
 )
 

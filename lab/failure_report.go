@@ -9,8 +9,8 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/story"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/clients/story"
 	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/node/resp"

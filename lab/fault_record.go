@@ -5,13 +5,13 @@ import (
 	"errors"
 	"fmt"
 
-	"redislab/lab/internal/caller"
-	"redislab/lab/internal/fault"
-	"redislab/lab/internal/faultlog"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/meter"
-	"redislab/lab/netfault/rule"
-	"redislab/lab/secret"
+	"redislab/lab/base/lists"
+	"redislab/lab/base/secret"
+	"redislab/lab/internal/faults/fault"
+	"redislab/lab/internal/faults/faultlog"
+	"redislab/lab/internal/runtime/caller"
+	"redislab/lab/internal/sockets/meter"
+	"redislab/lab/view/rule"
 )
 
 // FaultEntry is a fault or repair in [Lab.FaultRecord]:

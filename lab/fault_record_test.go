@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/base/lists"
 	"redislab/lab/inproc"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/testkit"
+	"redislab/lab/internal/tests/testkit"
 	"redislab/lab/view"
 )
 

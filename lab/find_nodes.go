@@ -8,10 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"redislab/lab/internal/lists"
-	"redislab/lab/netfault/rule"
+	"redislab/lab/base/lists"
 	"redislab/lab/say"
 	"redislab/lab/view"
+	"redislab/lab/view/rule"
 )
 
 // Master returns the node that is master at this moment. The test t fails at once when there is none, or more than one. A node's ID says

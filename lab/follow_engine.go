@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"redislab/lab/backend"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/logfile"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/nodes/logfile"
 	"redislab/lab/say"
 )
 

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/members"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/nodes/members"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

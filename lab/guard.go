@@ -6,7 +6,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"redislab/lab/internal/readonly"
+	"redislab/lab/internal/commands/readonly"
 )
 
 // Guard is asked before a command is sent. If it returns an error, the command fails with that error instead.

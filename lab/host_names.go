@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"redislab/lab/backend"
-	"redislab/lab/internal/faultlog"
-	"redislab/lab/internal/meter"
+	"redislab/lab/internal/faults/faultlog"
+	"redislab/lab/internal/sockets/meter"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

@@ -8,10 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"redislab/lab/internal/holdings"
-	"redislab/lab/internal/keptdir"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/nodeconf"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/nodes/holdings"
+	"redislab/lab/internal/nodes/keptdir"
+	"redislab/lab/internal/nodes/nodeconf"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

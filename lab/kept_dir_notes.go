@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"redislab/lab/backend"
-	"redislab/lab/internal/holdings"
-	"redislab/lab/internal/keptdir"
+	"redislab/lab/internal/nodes/holdings"
+	"redislab/lab/internal/nodes/keptdir"
 	"redislab/lab/view"
 )
 

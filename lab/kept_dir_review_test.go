@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/base/lists"
 	"redislab/lab/inproc"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/testkit"
+	"redislab/lab/internal/tests/testkit"
 	"redislab/lab/proc"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // keptRun is one lab in a kept folder.

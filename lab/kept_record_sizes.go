@@ -4,10 +4,10 @@ import (
 	"os"
 	"path/filepath"
 
-	"redislab/lab/internal/certs"
-	"redislab/lab/internal/nodeconf"
+	"redislab/lab/base/textfile"
+	"redislab/lab/internal/nodes/certs"
+	"redislab/lab/internal/nodes/nodeconf"
 	"redislab/lab/say"
-	"redislab/lab/textfile"
 )
 
 // checkNodeRecordSizes is checkRecordSizes for what a start reads in a kept folder on behalf of some nodes. Call it

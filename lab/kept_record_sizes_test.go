@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"redislab/lab"
+	"redislab/lab/base/textfile"
 	"redislab/lab/inproc"
-	"redislab/lab/internal/testkit"
-	"redislab/lab/textfile"
+	"redislab/lab/internal/tests/testkit"
 )
 
 func TestOversizedRecordIsRefusedAndStays(t *testing.T) {

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/lab/internal/holdings"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/members"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/nodes/holdings"
+	"redislab/lab/internal/nodes/members"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

@@ -4,10 +4,10 @@ import (
 	"context"
 	"path/filepath"
 
-	"redislab/lab/internal/nodeconf"
-	"redislab/lab/internal/topology"
+	"redislab/lab/internal/nodes/nodeconf"
+	"redislab/lab/internal/nodes/topology"
 	"redislab/lab/view"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // withLastMasters returns the topology with the masters that a kept folder had last. With the original masters, older

@@ -9,9 +9,9 @@ import (
 	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/inproc"
-	"redislab/lab/internal/members"
-	"redislab/lab/internal/testkit"
-	"redislab/node/testset"
+	"redislab/lab/internal/nodes/members"
+	"redislab/lab/internal/tests/testkit"
+	"redislab/node/testkit/testset"
 )
 
 // playWithAddrs plays a script in which "<node-2>" stands for that node's host and port.

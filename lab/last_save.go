@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"redislab/lab/backend"
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
 	"redislab/lab/say"
 )
 

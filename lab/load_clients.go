@@ -9,10 +9,10 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab/backend"
-	"redislab/lab/internal/adopt"
-	"redislab/lab/internal/goredis"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/load"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/clients/adopt"
+	"redislab/lab/internal/clients/goredis"
+	"redislab/lab/internal/clients/load"
 )
 
 // balancedConnLifetime is how long a load keeps a connection to a balancer, which spreads connections and not commands. One lasting

@@ -7,10 +7,10 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"redislab/lab/clock"
-	"redislab/lab/internal/ledger"
-	"redislab/lab/internal/load"
-	"redislab/lab/internal/outage"
+	"redislab/lab/base/clock"
+	"redislab/lab/internal/clients/ledger"
+	"redislab/lab/internal/clients/load"
+	"redislab/lab/internal/clients/outage"
 	"redislab/lab/say"
 )
 

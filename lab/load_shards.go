@@ -6,10 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/load"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/clients/load"
 	"redislab/lab/view"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // dataGroup is a master outside of a cluster, with its replicas and sentinels.

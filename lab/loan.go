@@ -7,8 +7,8 @@ import (
 	"slices"
 	"testing"
 
-	"redislab/lab/internal/lifetime"
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/runtime/lifetime"
 )
 
 // Lend lets one test or subtest use a lab that many share, such as one from TestMain. Call it first:

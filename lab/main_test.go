@@ -6,7 +6,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 var rewriteDocs = flag.Bool("rewrite", false, "write the generated files anew")

@@ -5,12 +5,12 @@ import (
 	"slices"
 	"time"
 
-	"redislab/lab/internal/addresses"
-	"redislab/lab/internal/answers"
-	"redislab/lab/internal/ledger"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/load"
-	"redislab/lab/internal/orchestrate"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/clients/ledger"
+	"redislab/lab/internal/clients/load"
+	"redislab/lab/internal/faults/addresses"
+	"redislab/lab/internal/faults/answers"
+	"redislab/lab/internal/faults/orchestrate"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

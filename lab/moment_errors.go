@@ -13,8 +13,8 @@ import (
 
 	"redislab/lab/backend"
 	"redislab/lab/say"
-	"redislab/node/rdb"
-	"redislab/node/syserr"
+	"redislab/node/base/syserr"
+	"redislab/node/redis/rdb"
 )
 
 // tlsMomentError says that a lab with TLS can't be saved. It is an [ErrUnsupported], although no backend would help.

@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"time"
 
-	"redislab/lab/internal/addresses"
+	"redislab/lab/internal/faults/addresses"
 	"redislab/lab/say"
 )
 

@@ -13,12 +13,12 @@ import (
 	"strings"
 
 	"redislab/lab/backend"
-	"redislab/lab/internal/adminconn"
-	"redislab/lab/internal/goredis"
-	"redislab/lab/internal/nodeconf"
+	"redislab/lab/internal/clients/goredis"
+	"redislab/lab/internal/nodes/adminconn"
+	"redislab/lab/internal/nodes/nodeconf"
 	"redislab/lab/say"
-	"redislab/node/config/confline"
-	"redislab/node/files"
+	"redislab/node/base/files"
+	"redislab/node/redis/confline"
 	"redislab/node/resp"
 )
 

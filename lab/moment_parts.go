@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/lab/internal/ledger"
-	"redislab/lab/internal/orchestrate"
+	"redislab/lab/internal/clients/ledger"
+	"redislab/lab/internal/faults/orchestrate"
 )
 
 // statePart saves, restores and resets one kind of a lab's state. Any of its functions may be nil.

@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"redislab/lab/backend"
-	"redislab/lab/internal/faultlog"
-	"redislab/lab/internal/lists"
-	"redislab/lab/netfault/rule"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/faults/faultlog"
 	"redislab/lab/say"
 	"redislab/lab/view"
+	"redislab/lab/view/rule"
 )
 
 // The methods in this file return an error for a fault that the backend lacks, or that names an unknown node. If the

@@ -12,14 +12,14 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab/backend"
-	"redislab/lab/internal/addresses"
-	"redislab/lab/internal/expect"
-	"redislab/lab/internal/lifecycle"
-	"redislab/lab/internal/logfile"
-	"redislab/lab/internal/members"
-	"redislab/lab/internal/nodeconf"
+	"redislab/lab/internal/commands/expect"
+	"redislab/lab/internal/faults/addresses"
+	"redislab/lab/internal/nodes/lifecycle"
+	"redislab/lab/internal/nodes/logfile"
+	"redislab/lab/internal/nodes/members"
+	"redislab/lab/internal/nodes/nodeconf"
 	"redislab/lab/view"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // Node is a handle on one node of a lab. It stays valid when the node ends and is started again.

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"redislab/lab/backend"
-	"redislab/lab/internal/addresses"
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/faults/addresses"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

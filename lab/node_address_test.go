@@ -11,7 +11,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 func topologyOf(t *testing.T, text string) lab.Topology {

@@ -10,11 +10,11 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"redislab/lab/internal/caller"
-	"redislab/lab/internal/fault"
-	"redislab/lab/internal/faultlog"
-	"redislab/lab/internal/goredis"
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/clients/goredis"
+	"redislab/lab/internal/faults/fault"
+	"redislab/lab/internal/faults/faultlog"
+	"redislab/lab/internal/runtime/caller"
 	"redislab/lab/say"
 	"redislab/node/resp"
 )

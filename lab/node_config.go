@@ -5,12 +5,12 @@ import (
 	"os"
 	"strings"
 
-	"redislab/lab/internal/certs"
-	"redislab/lab/internal/nodeconf"
-	"redislab/lab/internal/seal"
-	"redislab/lab/output"
+	"redislab/lab/base/output"
+	"redislab/lab/base/seal"
+	"redislab/lab/internal/nodes/certs"
+	"redislab/lab/internal/nodes/nodeconf"
 	"redislab/lab/say"
-	"redislab/node/files"
+	"redislab/node/base/files"
 )
 
 // conf returns what the node's configuration depends on.

@@ -4,13 +4,13 @@ import (
 	"os"
 	"strings"
 
-	"redislab/lab/internal/cmdline"
-	"redislab/lab/internal/nodeconf"
-	"redislab/lab/internal/program"
-	"redislab/lab/internal/topology"
-	"redislab/lab/output"
+	"redislab/lab/base/output"
+	"redislab/lab/internal/commands/cmdline"
+	"redislab/lab/internal/commands/program"
+	"redislab/lab/internal/nodes/nodeconf"
+	"redislab/lab/internal/nodes/topology"
 	"redislab/lab/say"
-	"redislab/node/files"
+	"redislab/node/base/files"
 )
 
 const maxConfigBytes = 256 << 10

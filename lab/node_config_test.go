@@ -17,10 +17,10 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/backend"
-	"redislab/lab/clock"
-	"redislab/lab/internal/topology"
+	"redislab/lab/base/clock"
+	"redislab/lab/internal/nodes/topology"
 	"redislab/lab/view"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // The lab's configuration files are shown in lessons and kept in users' folders, so they must not change by accident.

@@ -7,8 +7,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"redislab/lab/internal/caller"
-	"redislab/lab/internal/census"
+	"redislab/lab/internal/runtime/caller"
+	"redislab/lab/internal/sockets/census"
 )
 
 // Connections returns how many connections of clients to the node are open now, and how many the node has accepted

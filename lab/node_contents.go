@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"strings"
 
-	"redislab/lab/internal/adminconn"
-	"redislab/lab/internal/goredis"
-	"redislab/lab/internal/holdings"
+	"redislab/lab/internal/clients/goredis"
+	"redislab/lab/internal/nodes/adminconn"
+	"redislab/lab/internal/nodes/holdings"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"redislab/lab/backend"
-	"redislab/lab/internal/lifecycle"
-	"redislab/lab/internal/logfile"
-	"redislab/lab/internal/nodeconf"
+	"redislab/lab/internal/nodes/lifecycle"
+	"redislab/lab/internal/nodes/logfile"
+	"redislab/lab/internal/nodes/nodeconf"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

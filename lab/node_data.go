@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"redislab/lab/internal/dump"
+	"redislab/lab/internal/nodes/dump"
 	"redislab/lab/say"
 	"redislab/node/resp"
 )

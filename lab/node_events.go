@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"redislab/lab/internal/poll"
+	"redislab/lab/internal/nodes/poll"
 	"redislab/lab/view"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 func (n *Node) publishObservation(o view.Observation) {

@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"redislab/lab/backend"
-	"redislab/lab/internal/faultlog"
-	"redislab/lab/internal/meter"
+	"redislab/lab/internal/faults/faultlog"
+	"redislab/lab/internal/sockets/meter"
 	"redislab/lab/say"
 	"redislab/lab/view"
-	"redislab/node/files"
+	"redislab/node/base/files"
 )
 
 // damage holds the faults of a node's disk and memory.

@@ -8,9 +8,9 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"redislab/lab/internal/adminconn"
-	"redislab/lab/internal/lists"
-	"redislab/node/config/confline"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/nodes/adminconn"
+	"redislab/node/redis/confline"
 	"redislab/node/resp"
 )
 

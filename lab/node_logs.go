@@ -3,9 +3,9 @@ package lab
 import (
 	"path/filepath"
 
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/logfile"
-	"redislab/lab/internal/nodeconf"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/nodes/logfile"
+	"redislab/lab/internal/nodes/nodeconf"
 )
 
 // Logs returns the last lines of the node's log, at most 500. The log covers all starts of the node.

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"regexp"
 
-	"redislab/lab/internal/caller"
-	"redislab/lab/internal/faultlog"
+	"redislab/lab/internal/faults/faultlog"
+	"redislab/lab/internal/runtime/caller"
 	"redislab/lab/say"
 )
 

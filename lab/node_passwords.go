@@ -5,7 +5,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"redislab/lab/internal/nodeconf"
+	"redislab/lab/internal/nodes/nodeconf"
 )
 
 // password returns what the lab's clients log in with: the password of the node's last start, unless its file has a

@@ -7,7 +7,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
-	"redislab/lab/internal/testkit"
+	"redislab/lab/internal/tests/testkit"
 )
 
 func TestClientsUseThePasswordsInTheFiles(t *testing.T) {

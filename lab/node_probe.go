@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"redislab/lab/internal/adminconn"
+	"redislab/lab/internal/nodes/adminconn"
 	"redislab/lab/say"
 	"redislab/node/resp"
 )

@@ -7,9 +7,9 @@ import (
 	"os"
 	"path/filepath"
 
-	"redislab/lab/internal/adminconn"
-	"redislab/lab/internal/keptdir"
-	"redislab/lab/internal/nodeconf"
+	"redislab/lab/internal/nodes/adminconn"
+	"redislab/lab/internal/nodes/keptdir"
+	"redislab/lab/internal/nodes/nodeconf"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

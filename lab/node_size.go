@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"redislab/lab/backend"
-	"redislab/lab/internal/bytesize"
+	"redislab/lab/base/bytesize"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"redislab/lab/backend"
-	"redislab/lab/internal/orchestrate"
+	"redislab/lab/internal/faults/orchestrate"
 	"redislab/lab/say"
 )
 

@@ -3,7 +3,7 @@ package lab
 import "context"
 
 // Overload returns how far the machine has fallen behind since the lab's start was complete. Before that, it covers the start.
-// lab/TESTS.md#on-a-busy-machine says what the lab measures, and when a result gets a note.
+// lab/docs/TESTS.md#on-a-busy-machine says what the lab measures, and when a result gets a note.
 func (l *Lab) Overload() Overload {
 	o := Overload{Delay: l.life.Overload.Longest()}
 	o.Setting, o.FailureTimeout = l.Topology().plan().FailureTimeout()

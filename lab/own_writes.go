@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"redislab/lab/internal/holdings"
-	"redislab/lab/internal/keptdir"
-	"redislab/lab/internal/members"
+	"redislab/lab/internal/nodes/holdings"
+	"redislab/lab/internal/nodes/keptdir"
+	"redislab/lab/internal/nodes/members"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

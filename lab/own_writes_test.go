@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"redislab/lab"
+	"redislab/lab/base/lists"
 	"redislab/lab/inproc"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/testkit"
+	"redislab/lab/internal/tests/testkit"
 )
 
 // playWithOwnClient sends the lines that begin with ">" to node-2 through a client, so that the lab doesn't see them.

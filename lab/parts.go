@@ -2,14 +2,14 @@ package lab
 
 import (
 	"redislab/lab/backend"
-	"redislab/lab/internal/addresses"
-	"redislab/lab/internal/adminconn"
-	"redislab/lab/internal/balancer"
-	"redislab/lab/internal/hostnames"
-	"redislab/lab/internal/lifetime"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/orchestrate"
-	"redislab/lab/internal/poll"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/faults/addresses"
+	"redislab/lab/internal/faults/balancer"
+	"redislab/lab/internal/faults/hostnames"
+	"redislab/lab/internal/faults/orchestrate"
+	"redislab/lab/internal/nodes/adminconn"
+	"redislab/lab/internal/nodes/poll"
+	"redislab/lab/internal/runtime/lifetime"
 )
 
 // makeParts makes the parts of the lab that live in other packages, and connects them.

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"redislab/lab/backend"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/poll"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/nodes/poll"
 	"redislab/lab/view"
 )
 

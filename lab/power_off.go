@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"redislab/lab/backend"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/logfile"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/nodes/logfile"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/orchestrate"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/faults/orchestrate"
 )
 
 // PendingFailover returns a replica in a cluster, or else a sentinel that still has the node as its master. It prefers the sidecar.

@@ -1,6 +1,6 @@
 package lab
 
-import "redislab/lab/internal/owner"
+import "redislab/lab/internal/nodes/owner"
 
 // Owner returns a name for this process, made of letters, digits and hyphens. A lab uses it to mark whatever would outlive a killed
 // process, such as its folder or a container. Once [OwnerLives] returns false for the name, a later process can remove those things.

@@ -14,10 +14,10 @@ import (
 	"strings"
 	"time"
 
-	"redislab/lab/clock"
-	"redislab/lab/internal/cmdline"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/program"
+	"redislab/lab/base/clock"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/commands/cmdline"
+	"redislab/lab/internal/commands/program"
 	"redislab/lab/say"
 )
 

@@ -15,7 +15,7 @@ import (
 	"redislab/lab/inproc"
 	"redislab/lab/proc"
 	"redislab/lab/say"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // execAll runs pairs of a line and a part of its output. For a failure, the output is followed by "status N" or "refused: " and the error.

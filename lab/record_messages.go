@@ -2,7 +2,7 @@ package lab
 
 import (
 	"redislab/lab/backend"
-	"redislab/lab/internal/recorder"
+	"redislab/lab/internal/nodes/recorder"
 	"redislab/lab/message"
 	"redislab/lab/say"
 )

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"redislab/lab/backend"
-	"redislab/lab/internal/nodeconf"
+	"redislab/lab/internal/nodes/nodeconf"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"sync/atomic"
 
-	"redislab/lab/internal/load"
-	"redislab/lab/internal/simtime"
+	"redislab/lab/internal/clients/load"
+	"redislab/lab/internal/runtime/simtime"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

@@ -9,8 +9,8 @@ import (
 	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/inproc"
-	"redislab/lab/internal/testkit"
-	"redislab/node/testset"
+	"redislab/lab/internal/tests/testkit"
+	"redislab/node/testkit/testset"
 )
 
 const (

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"redislab/lab/backend"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/orchestrate"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/faults/orchestrate"
 	"redislab/lab/say"
 )
 

@@ -5,10 +5,10 @@ import (
 	"errors"
 	"slices"
 
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/members"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/nodes/members"
 	"redislab/lab/view"
-	"redislab/node/files"
+	"redislab/node/base/files"
 )
 
 // InitialTopology returns the topology to which [Lab.Reset] returns. Unlike [Lab.Topology], it doesn't show what the

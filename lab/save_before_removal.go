@@ -6,9 +6,9 @@ import (
 	"maps"
 	"slices"
 
-	"redislab/lab/internal/keptdir"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/members"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/nodes/keptdir"
+	"redislab/lab/internal/nodes/members"
 	"redislab/lab/say"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
-	"redislab/lab/internal/testkit"
-	"redislab/node/testset"
+	"redislab/lab/internal/tests/testkit"
+	"redislab/node/testkit/testset"
 )
 
 const shopLibrary = `"#!lua name=shop\nredis.register_function('one', function() return 1 end)"`

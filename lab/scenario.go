@@ -7,13 +7,13 @@ import (
 	"strings"
 	"time"
 
-	"redislab/lab/internal/expect"
-	"redislab/lab/internal/fault"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/program"
-	"redislab/lab/internal/scenario"
-	"redislab/lab/internal/topology"
-	"redislab/lab/textfile"
+	"redislab/lab/base/lists"
+	"redislab/lab/base/textfile"
+	"redislab/lab/internal/commands/expect"
+	"redislab/lab/internal/commands/program"
+	"redislab/lab/internal/commands/scenario"
+	"redislab/lab/internal/faults/fault"
+	"redislab/lab/internal/nodes/topology"
 )
 
 // Scenario says what is done to a lab, and when. It has a short text form, which people write and playgrounds save:

@@ -8,13 +8,13 @@ import (
 	"strings"
 	"time"
 
-	"redislab/lab/clock"
-	"redislab/lab/internal/expect"
-	"redislab/lab/internal/orchestrate"
+	"redislab/lab/base/clock"
+	"redislab/lab/base/secret"
+	"redislab/lab/internal/commands/expect"
+	"redislab/lab/internal/faults/orchestrate"
 	"redislab/lab/say"
-	"redislab/lab/secret"
 	"redislab/lab/verdict"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // Verdict says whether an expectation was met.

@@ -19,11 +19,11 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
-	"redislab/lab/internal/adminconn"
+	"redislab/lab/internal/nodes/adminconn"
 	"redislab/lab/verdict"
 	"redislab/lab/view"
-	"redislab/node/event"
-	"redislab/node/testset"
+	"redislab/node/redis/event"
+	"redislab/node/testkit/testset"
 )
 
 var (

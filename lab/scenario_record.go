@@ -8,12 +8,12 @@ import (
 	"sync"
 	"time"
 
-	"redislab/lab/clock"
-	"redislab/lab/internal/fault"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/program"
+	"redislab/lab/base/clock"
+	"redislab/lab/base/lists"
+	"redislab/lab/base/secret"
+	"redislab/lab/internal/commands/program"
+	"redislab/lab/internal/faults/fault"
 	"redislab/lab/say"
-	"redislab/lab/secret"
 )
 
 // typedLineLog records the lines that were typed at a lab and its nodes.

@@ -14,11 +14,11 @@ import (
 	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/inproc"
-	"redislab/lab/internal/testkit"
+	"redislab/lab/internal/tests/testkit"
 	"redislab/lab/proc"
 	"redislab/lab/verdict"
 	"redislab/lab/view"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // verdictsOf plays a scenario with a seed, and returns a verdict for each expectation.

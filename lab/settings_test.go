@@ -12,9 +12,9 @@ import (
 	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/lab/proc"
-	"redislab/node/config"
-	"redislab/node/testset"
-	"redislab/node/version"
+	"redislab/node/engine/config"
+	"redislab/node/redis/version"
+	"redislab/node/testkit/testset"
 )
 
 func TestQuorumIsASetting(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"redislab/lab/internal/history"
+	"redislab/lab/internal/clients/history"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

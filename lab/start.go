@@ -12,15 +12,15 @@ import (
 	"sync/atomic"
 	"time"
 
-	"redislab/lab/internal/certs"
-	"redislab/lab/internal/filelimit"
-	"redislab/lab/internal/keptdir"
-	"redislab/lab/internal/orchestrate"
-	"redislab/lab/internal/owner"
-	"redislab/lab/internal/startup"
-	"redislab/lab/netfault"
+	"redislab/lab/backend/netfault"
+	"redislab/lab/base/secret"
+	"redislab/lab/internal/faults/orchestrate"
+	"redislab/lab/internal/nodes/certs"
+	"redislab/lab/internal/nodes/filelimit"
+	"redislab/lab/internal/nodes/keptdir"
+	"redislab/lab/internal/nodes/owner"
+	"redislab/lab/internal/nodes/startup"
 	"redislab/lab/say"
-	"redislab/lab/secret"
 	"redislab/lab/view"
 )
 
@@ -37,7 +37,7 @@ type Option func(*Lab)
 // don't have afterwards. A master that is only behind its replica starts with the replica's data. In both cases, an
 // event of the kind [view.EventKeptData] says so.
 //
-// To start with data, copy a snapshot to dir/node-1/dump.rdb first: see lab/TESTS.md#start-with-data.
+// To start with data, copy a snapshot to dir/node-1/dump.rdb first: see lab/docs/TESTS.md#start-with-data.
 func Dir(dir string) Option { return func(l *Lab) { l.dir = dir } }
 
 // WithPassword protects every node that keeps data. Clients need the password there; replicas, sentinels and the lab's own clients have it.
@@ -68,7 +68,7 @@ func From(m *Moment) Option { return func(l *Lab) { l.startMoment = m } }
 // HoldFailoversUntilReady makes the lab's start last until [Lab.WaitReady] first succeeds, instead of until [Start] returns. Call WaitReady
 // before any fault. It then also checks that the masters are those of the topology. [Run] does all this by itself.
 //
-// During the start, the failure timeout is ten minutes: see lab/TESTS.md#on-a-busy-machine.
+// During the start, the failure timeout is ten minutes: see lab/docs/TESTS.md#on-a-busy-machine.
 func HoldFailoversUntilReady() Option { return func(l *Lab) { l.starting.untilReady = true } }
 
 // Start launches every node of the topology, masters first, and returns when all of them accept connections. From here on, the backend

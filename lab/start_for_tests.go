@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"redislab/lab/internal/lifetime"
+	"redislab/lab/internal/runtime/lifetime"
 )
 
 // startTimeout is how long Run waits for a topology. It is far more than any backend needs.

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"testing"
 
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
 )
 
 // strictEnvVar makes all labs of a go test run strict, if it is 1 or true.

@@ -11,12 +11,12 @@ import (
 	"testing"
 	"time"
 
-	"redislab/lab/internal/idle"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/simtime"
-	"redislab/lab/internal/story"
-	"redislab/lab/internal/tap"
-	"redislab/lab/output"
+	"redislab/lab/base/lists"
+	"redislab/lab/base/output"
+	"redislab/lab/internal/clients/idle"
+	"redislab/lab/internal/clients/story"
+	"redislab/lab/internal/clients/tap"
+	"redislab/lab/internal/runtime/simtime"
 	"redislab/lab/view"
 )
 

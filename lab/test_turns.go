@@ -4,7 +4,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"redislab/lab/internal/faultlog"
+	"redislab/lab/internal/faults/faultlog"
 )
 
 // testTurns says which test has borrowed a lab, and which faults nobody has answered for yet.

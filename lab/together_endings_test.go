@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"redislab/lab"
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
 	"redislab/lab/view"
 )
 

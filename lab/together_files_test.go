@@ -9,9 +9,9 @@ import (
 	"path/filepath"
 	"strings"
 
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/testkit"
-	"redislab/node/rdb"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/tests/testkit"
+	"redislab/node/redis/rdb"
 	"redislab/node/resp"
 )
 

@@ -16,8 +16,8 @@ import (
 	"time"
 
 	"redislab/lab"
-	"redislab/lab/internal/adminconn"
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/nodes/adminconn"
 	"redislab/lab/view"
 	"redislab/node/resp"
 )

@@ -14,9 +14,9 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/backend"
+	"redislab/lab/base/lists"
 	"redislab/lab/inproc"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/testkit"
+	"redislab/lab/internal/tests/testkit"
 	"redislab/lab/view"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/backend"
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
 	"redislab/lab/view"
 )
 

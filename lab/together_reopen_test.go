@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"redislab/lab"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/testkit"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/tests/testkit"
 )
 
 // reopen closes the lab, and starts the next one in dir.

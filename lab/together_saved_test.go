@@ -11,9 +11,9 @@ import (
 	"strings"
 
 	"redislab/lab"
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
 	"redislab/lab/view"
-	"redislab/node/slot"
+	"redislab/node/redis/slot"
 )
 
 // The rule of a kept folder: whatever a clean end had saved is served after every later start, or is in a folder that

@@ -23,9 +23,9 @@ import (
 	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/inproc"
-	"redislab/lab/internal/testkit"
+	"redislab/lab/internal/tests/testkit"
 	"redislab/lab/proc"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 var togetherSeeds = flag.String("seeds", "", "the seeds of TestFeaturesTogether, as FIRST-LAST")

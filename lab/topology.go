@@ -2,7 +2,7 @@ package lab
 
 import (
 	"redislab/lab/backend"
-	"redislab/lab/internal/topology"
+	"redislab/lab/internal/nodes/topology"
 )
 
 // Set returns a Directive, for topologies in one line: lab.Sentinel(3, 2, lab.Set("down-after-milliseconds", "1500")).

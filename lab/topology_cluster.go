@@ -1,6 +1,6 @@
 package lab
 
-import "redislab/lab/internal/topology"
+import "redislab/lab/internal/nodes/topology"
 
 // Cluster returns a topology of masters that share the slots equally, each with the given number of replicas. The nodes are "node-1" …,
 // the masters first, and know each other from the start. They stand on hosts "host-1" …, no replica on the same host as its master. The

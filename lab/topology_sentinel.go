@@ -2,7 +2,7 @@ package lab
 
 import (
 	"redislab/lab/backend"
-	"redislab/lab/internal/topology"
+	"redislab/lab/internal/nodes/topology"
 )
 
 // MyMaster is the name of a watched master, unless a test chooses another one.

@@ -8,7 +8,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/backend"
-	"redislab/lab/internal/topology"
+	"redislab/lab/internal/nodes/topology"
 )
 
 func TestWithLeavesTheOriginal(t *testing.T) {

@@ -1,6 +1,6 @@
 package lab
 
-import "redislab/lab/internal/topology"
+import "redislab/lab/internal/nodes/topology"
 
 // TopologyNames lists what ParseTopology accepts, for help texts. Settings may follow: "sentinel:3,2 down-after-milliseconds=1500".
 const TopologyNames = topology.Names

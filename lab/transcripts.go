@@ -3,8 +3,8 @@ package lab
 import (
 	"context"
 
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/poll"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/nodes/poll"
 )
 
 // Transcript is what a node says about itself and its peers: its replies to INFO ALL, CONFIG GET, ACL LOG, and the

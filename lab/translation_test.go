@@ -21,10 +21,12 @@ import (
 
 // What learners may read is in English and Chinese. The files in programmers have errors that only a programmer can cause.
 func TestErrorsAreTranslated(t *testing.T) {
-	programmers := []string{"advance_time.go", "canned_answers.go", "write_ledger.go", "dial_and_listen.go", "start.go", filepath.FromSlash("internal/topology/validate.go")}
+	programmers := []string{"advance_time.go", "canned_answers.go", "write_ledger.go", "dial_and_listen.go", "start.go", filepath.FromSlash("internal/nodes/topology/validate.go")}
 	prose := regexp.MustCompile(`[a-z]{2,} [a-z]{2,}`)
 	texts := 0
-	for _, call := range textCallsIn(t, "*.go", "view/*.go", "backend/*.go", "internal/*/*.go", "netfault/*.go", "netfault/rule/*.go", "proc/*.go") {
+	for _, call := range textCallsIn(t, "*.go", "view/*.go", "backend/*.go", "internal/*/*/*.go",
+"backend/netfault/*.go", "view/rule/*.go", "proc/*.go", "twin/internal/deploy/*.go", "evidence/carry/*.go",
+"evidence/configcheck/*.go", "evidence/internal/clienterror/*.go", "evidence/internal/runbook/*.go") {
 		texts += len(call.texts) / 2
 		switch {
 		case len(call.texts) == 2:

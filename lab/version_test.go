@@ -8,7 +8,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/say"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 func nodeVersions(t lab.Topology) string {

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/poll"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/nodes/poll"
 	"redislab/lab/view"
 )
 

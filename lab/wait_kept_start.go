@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"time"
 
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/startup"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/nodes/startup"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

@@ -10,7 +10,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
-	"redislab/lab/internal/testkit"
+	"redislab/lab/internal/tests/testkit"
 )
 
 // keptFolderAfter returns a folder that a lab has left after it has set the key hello and run a script.

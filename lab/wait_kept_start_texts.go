@@ -5,11 +5,11 @@ import (
 	"path/filepath"
 	"strings"
 
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/nodeconf"
-	"redislab/lab/internal/startup"
+	"redislab/lab/base/lists"
+	"redislab/lab/base/textfile"
+	"redislab/lab/internal/nodes/nodeconf"
+	"redislab/lab/internal/nodes/startup"
 	"redislab/lab/say"
-	"redislab/lab/textfile"
 	"redislab/lab/view"
 )
 

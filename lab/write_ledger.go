@@ -10,10 +10,10 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"redislab/lab/internal/goredis"
-	"redislab/lab/internal/history"
-	"redislab/lab/internal/ledger"
-	"redislab/lab/internal/load"
+	"redislab/lab/internal/clients/goredis"
+	"redislab/lab/internal/clients/history"
+	"redislab/lab/internal/clients/ledger"
+	"redislab/lab/internal/clients/load"
 )
 
 // Stamp identifies one write of a ledger. Later writes have higher stamps; 0 means no write.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strconv"
 
-	"redislab/lab/internal/ledger"
+	"redislab/lab/internal/clients/ledger"
 	"redislab/lab/say"
 )
 

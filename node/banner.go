@@ -6,9 +6,9 @@ import (
 	"os"
 	"strings"
 
-	"redislab/node/host"
-	"redislab/node/internal/core"
-	"redislab/node/version"
+	"redislab/node/internal/part/core"
+	"redislab/node/io/host"
+	"redislab/node/redis/version"
 )
 
 func (n *Node) logBanner() {

@@ -4,13 +4,13 @@ import (
 	"errors"
 	"strings"
 
-	"redislab/node/command"
-	"redislab/node/config"
-	"redislab/node/internal/clients"
-	"redislab/node/internal/core"
-	"redislab/node/internal/replication"
-	"redislab/node/store"
-	"redislab/node/syserr"
+	"redislab/node/base/syserr"
+	"redislab/node/engine/command"
+	"redislab/node/engine/config"
+	"redislab/node/engine/store"
+	"redislab/node/internal/part/clients"
+	"redislab/node/internal/part/core"
+	"redislab/node/internal/part/replication"
 )
 
 func (n *Node) configHandlers() map[string]command.Handler {

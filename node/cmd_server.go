@@ -3,8 +3,8 @@ package node
 import (
 	"fmt"
 
-	"redislab/node/command"
-	"redislab/node/internal/core"
+	"redislab/node/engine/command"
+	"redislab/node/internal/part/core"
 )
 
 func (n *Node) serverCommandHandlers() map[string]command.Handler {

@@ -3,7 +3,7 @@ package node
 import (
 	"maps"
 
-	"redislab/node/command"
+	"redislab/node/engine/command"
 )
 
 // serverHandlers returns the handlers of all commands that concern the connection or the server. Those for values are

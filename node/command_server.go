@@ -1,8 +1,8 @@
 package node
 
 import (
-	"redislab/node/command"
-	"redislab/node/internal/clients"
+	"redislab/node/engine/command"
+	"redislab/node/internal/part/clients"
 )
 
 // FromMaster reports whether a command comes from the replication link, a slot import or an append-only file that is being loaded.

@@ -5,11 +5,11 @@ import (
 	"maps"
 	"sync"
 
-	"redislab/node/command"
-	"redislab/node/config"
-	"redislab/node/data"
-	"redislab/node/internal/debugcmd"
-	"redislab/node/version"
+	"redislab/node/engine/command"
+	"redislab/node/engine/config"
+	"redislab/node/engine/data"
+	"redislab/node/internal/part/debugcmd"
+	"redislab/node/redis/version"
 )
 
 func (n *Node) initCommandTable() (err error) {

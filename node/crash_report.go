@@ -10,11 +10,11 @@ import (
 	"syscall"
 	"time"
 
-	"redislab/node/event"
-	"redislab/node/host"
-	"redislab/node/internal/core"
-	"redislab/node/persist"
-	"redislab/node/version"
+	"redislab/node/engine/persist"
+	"redislab/node/internal/part/core"
+	"redislab/node/io/host"
+	"redislab/node/redis/event"
+	"redislab/node/redis/version"
 )
 
 // Limits for what the report shows of a command and of the clients.

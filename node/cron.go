@@ -3,7 +3,7 @@ package node
 import (
 	"time"
 
-	"redislab/node/internal/replication"
+	"redislab/node/internal/part/replication"
 )
 
 // Two timers do the periodic work, as in Redis: the server cron runs `hz` times a second, the replication cron once a second.

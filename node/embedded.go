@@ -6,14 +6,14 @@ import (
 	"net"
 	"os"
 
-	"redislab/node/command"
-	"redislab/node/config"
-	"redislab/node/data"
-	"redislab/node/internal/clients"
-	"redislab/node/internal/core"
+	"redislab/node/engine/command"
+	"redislab/node/engine/config"
+	"redislab/node/engine/data"
+	"redislab/node/internal/part/clients"
+	"redislab/node/internal/part/core"
+	"redislab/node/io/transport"
+	"redislab/node/redis/version"
 	"redislab/node/resp"
-	"redislab/node/transport"
-	"redislab/node/version"
 )
 
 // Embedded is a node that another package drives, as lab/miniredis does. It has no listener, no files, no log and no periodic work. While

@@ -1,7 +1,7 @@
 package node
 
 import (
-	"redislab/node/host"
+	"redislab/node/io/host"
 )
 
 // The node is logically single-threaded: commands, timers and the pieces of a snapshot all run between Enter and

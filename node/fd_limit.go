@@ -3,8 +3,8 @@ package node
 import (
 	"fmt"
 
-	"redislab/node/config"
-	"redislab/node/process"
+	"redislab/node/base/process"
+	"redislab/node/engine/config"
 )
 
 // reservedDescriptors is how many file descriptors the node keeps for its own files, listeners and connections, as in Redis.

@@ -7,9 +7,9 @@ import (
 	"path/filepath"
 	"time"
 
-	"redislab/node/config"
-	"redislab/node/internal/core"
-	"redislab/node/option"
+	"redislab/node/engine/config"
+	"redislab/node/internal/part/core"
+	"redislab/node/internal/part/core/option"
 )
 
 // Image is what a node has in memory. Another node continues from it with [Config.Image].

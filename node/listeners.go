@@ -8,11 +8,11 @@ import (
 	"strings"
 	"syscall"
 
-	"redislab/node/config"
-	"redislab/node/internal/core"
-	"redislab/node/secure"
-	"redislab/node/syserr"
-	"redislab/node/transport"
+	"redislab/node/base/syserr"
+	"redislab/node/client/secure"
+	"redislab/node/engine/config"
+	"redislab/node/internal/part/core"
+	"redislab/node/io/transport"
 )
 
 // listen opens the ports and sockets that the directives name. The lock is held.

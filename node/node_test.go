@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"redislab/node/config"
-	"redislab/node/host"
+	"redislab/node/engine/config"
+	"redislab/node/io/host"
 )
 
 // listenHook is a network that tells when it is listened on.

@@ -3,10 +3,10 @@ package node
 import (
 	"runtime/debug"
 
-	"redislab/node/config"
-	"redislab/node/internal/core"
-	"redislab/node/process"
-	"redislab/node/syserr"
+	"redislab/node/base/process"
+	"redislab/node/base/syserr"
+	"redislab/node/engine/config"
+	"redislab/node/internal/part/core"
 )
 
 // Supervisor returns who started the process and wants to hear of its state: "systemd", "upstart", or "no" for nobody. That

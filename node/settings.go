@@ -5,9 +5,9 @@ import (
 	"os"
 	"slices"
 
-	"redislab/node/config"
-	"redislab/node/internal/core"
-	"redislab/node/syserr"
+	"redislab/node/base/syserr"
+	"redislab/node/engine/config"
+	"redislab/node/internal/part/core"
 )
 
 // applySettings puts the directives into effect. changed holds the names that CONFIG SET gave and is nil at the start. If

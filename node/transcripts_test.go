@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 
 	"redislab/node"
-	"redislab/node/command"
+	"redislab/node/engine/command"
 	"redislab/node/internal/nodetest"
 )
 

@@ -1,5 +1,5 @@
 package main
 
-import "redislab/tui/cli"
+import "redislab/tui/internal/cli"
 
 func main() { cli.Main() }

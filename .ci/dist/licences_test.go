@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // Each system's archive has the licences of its own programs and of those for containers.

@@ -91,7 +91,7 @@ func run(r release, only string) (err error) {
 	}
 	defer os.RemoveAll(work)
 	texts := filepath.Join(work, "texts")
-	if _, err := output("go", "run", "./tui/manual", texts); err != nil {
+	if _, err := output("go", "run", "./tui/internal/cli/manual", texts); err != nil {
 		return err
 	}
 	if err := os.MkdirAll(r.out, 0o755); err != nil {

@@ -9,7 +9,7 @@ import (
 	"redislab/lab/inproc"
 	"redislab/lab/miniredis"
 	"redislab/node"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // The manual shows these lines without a test around them.
@@ -21,7 +21,7 @@ func TestFirstLines(t *testing.T) {
 	l.Master(t).Kill()
 }
 
-// lab/TESTS.md
+// lab/docs/TESTS.md
 func TestOptions(t *testing.T) {
 	testset.All.Only(t)
 	t.Chdir(t.TempDir()) // for lab-data
@@ -45,7 +45,7 @@ func TestOptions(t *testing.T) {
 	}
 }
 
-// lab/TESTS.md
+// lab/docs/TESTS.md
 func TestNetworkFaults(t *testing.T) {
 	inproc.Simulate(t, lab.Sentinel(3, 2), func(t *testing.T, l *lab.Lab) {
 		old := l.Master(t)

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"testing"
 
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // ownProcess is the environment variable that names the one example that this process runs.

@@ -7,10 +7,10 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
-// These are the examples of lab/TESTS.md that share a lab between tests.
+// These are the examples of lab/docs/TESTS.md that share a lab between tests.
 
 var shared *lab.Lab
 

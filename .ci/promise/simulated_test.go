@@ -13,10 +13,10 @@ import (
 	"redislab/lab/check"
 	"redislab/lab/explore"
 	"redislab/lab/inproc"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
-// These are the examples in simulated time of lab/TESTS.md and lab/EXPLORE.md, with the shop that they test.
+// These are the examples in simulated time of lab/docs/TESTS.md and lab/docs/EXPLORE.md, with the shop that they test.
 
 // shop stands for a service under test.
 type shop struct{ redis.UniversalClient }

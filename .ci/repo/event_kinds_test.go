@@ -22,7 +22,7 @@ type eventKindDecl struct {
 // Each kind of event has a constant, each constant is used, and the comment on its line names the fields that the event carries.
 func TestEventKindsAreDeclaredOnce(t *testing.T) {
 	kinds := map[string]*eventKindDecl{} // by the constant's name, as other packages write it
-	for _, file := range []string{"lab/view/event.go", "node/event/event.go"} {
+	for _, file := range []string{"lab/view/event.go", "node/redis/event/event.go"} {
 		readEventKinds(t, file, kinds)
 	}
 	if len(kinds) < 25 {

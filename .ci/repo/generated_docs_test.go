@@ -17,11 +17,11 @@ import (
 	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/inproc"
-	"redislab/node/command"
-	"redislab/node/config"
-	"redislab/node/recording"
-	"redislab/node/testset"
-	"redislab/node/version"
+	"redislab/node/engine/command"
+	"redislab/node/engine/config"
+	"redislab/node/redis/version"
+	"redislab/node/testkit/recording"
+	"redislab/node/testkit/testset"
 )
 
 // make generate
@@ -52,7 +52,7 @@ func TestManualOfBackends(t *testing.T) {
 	testset.NeedPeers(t)
 	table, err := backendTable(t)
 	testset.Uses(t, "docker", err)
-	generatedSection{"lab/TESTS.md", "backends", table}.check(t)
+	generatedSection{"lab/docs/TESTS.md", "backends", table}.check(t)
 }
 
 func (p generatedSection) check(t *testing.T) {
@@ -96,9 +96,9 @@ func readmeExamples(t *testing.T) (all []generatedSection) {
 		if !ok {
 			continue
 		}
-		page := "lab/TESTS.md"
+		page := "lab/docs/TESTS.md"
 		if slices.Contains([]string{"TestOrdersSurvive", "ordersSurvive", "TestOrdersRecover"}, f.Name.Name) {
-			page = "lab/EXPLORE.md"
+			page = "lab/docs/EXPLORE.md"
 		}
 		if f.Recv == nil {
 			code := src[files.Position(f.Pos()).Offset:files.Position(f.End()).Offset]
@@ -116,7 +116,7 @@ func firstPythonTest(t *testing.T) generatedSection {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return generatedSection{"lab/LANGUAGES.md", "example " + name, "```python\n" + string(code) + "```\n"}
+	return generatedSection{"lab/docs/LANGUAGES.md", "example " + name, "```python\n" + string(code) + "```\n"}
 }
 
 func TestManualNamesEveryCommand(t *testing.T) {
@@ -131,7 +131,7 @@ func TestManualNamesEveryCommand(t *testing.T) {
 		}
 		table += fmt.Sprintf("| `%s` | %s | %s|\n", strings.ReplaceAll(c.Usage(), "|", `\|`), c.Help, undo)
 	}
-	generatedSection{"lab/REFERENCE.md", "commands", table}.check(t)
+	generatedSection{"lab/docs/REFERENCE.md", "commands", table}.check(t)
 }
 
 func sectionMarker(name string) string { return "<!-- " + name + " -->\n" }

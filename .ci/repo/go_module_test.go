@@ -13,7 +13,7 @@ import (
 	"testing/fstest"
 	"time"
 
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // The class server speaks SSH through x/crypto. Older releases have CVE-2026-56854, CVE-2026-56855 and CVE-2026-78662.
@@ -121,7 +121,7 @@ func TestAddItToYourOwnModule(t *testing.T) {
 	testset.Release.Only(t) // each way compiles the module again
 	u := newFreshCloneUser(t)
 	shop := u.newFolder("shop", map[string]string{"failover_test.go": guidesFirstTest(t)})
-	u.wantTestsPass(shop, codeBlocks(t, "lab/TESTS.md", "Add the lab to your own module")[0])
+	u.wantTestsPass(shop, codeBlocks(t, "lab/docs/TESTS.md", "Add the lab to your own module")[0])
 	u.checkLabIn(shop, "redislab")
 }
 
@@ -169,7 +169,7 @@ func TestSearch(t *testing.T) {
 
 func TestReleaseUnderATeamsPath(t *testing.T) {
 	testset.Release.Only(t) // it compiles the module again, also for process time
-	blocks := codeBlocks(t, "lab/TESTS.md", "Share one release between modules")
+	blocks := codeBlocks(t, "lab/docs/TESTS.md", "Share one release between modules")
 	if len(blocks) != 3 {
 		t.Fatalf("%d code blocks, want a release, a local URL, and the steps with that release", len(blocks))
 	}
@@ -232,7 +232,7 @@ func followGuide(t *testing.T, u *freshCloneUser, shop string) {
 		t.Errorf("want both tests to pass:\n%s", out)
 	}
 	const imports = `package redistest; import ("context"; "log"; "testing"; "redislab/lab"; "redislab/lab/inproc");`
-	save("shared_test.go", imports+strings.Join(codeBlocks(t, "lab/TESTS.md", "Share one lab between tests"), ""))
+	save("shared_test.go", imports+strings.Join(codeBlocks(t, "lab/docs/TESTS.md", "Share one lab between tests"), ""))
 	u.wantTestsPass(shop, "go test -count 2 -run 'TestOrder|TestShop'; rm shared_test.go")
 }
 
@@ -291,7 +291,7 @@ func TestExportWithDocker(t *testing.T) {
 func TestReleaseWithDockerUnderATeamsPath(t *testing.T) {
 	u := newUserWithDocker(t)
 	u.useOwnModuleCache()
-	blocks := codeBlocks(t, "lab/TESTS.md", "Share one release between modules")
+	blocks := codeBlocks(t, "lab/docs/TESTS.md", "Share one release between modules")
 	u.run(filepath.Join(u.home, "redislab"), strings.Replace(blocks[0], "make release", "make release WITH=docker", 1))
 	shop := u.newFolder("shop", map[string]string{"shop_test.go": withTeamImports(containerTest)})
 	u.wantTestsPass(shop, blocks[2]+"go test")

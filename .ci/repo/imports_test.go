@@ -28,17 +28,17 @@ type importRule struct {
 // importRules returns the rules that keep imports running one way. Names are relative to the module.
 func importRules() []importRule {
 	backends := []string{"lab/inproc", "lab/proc", "docker/..."}
-	program := []string{"tui", "tui/cli", "tui/redislab", "tui/manual"}
-	pictures := []string{"tui/topo", "tui/lanes", "tui/flow", "tui/slots", "tui/beliefs", "tui/internal/graph"}
-	pure := []string{"node/resp", "node/rdb", "node/aof", "node/repl", "node/pubsub", "node/tracking", "node/store", "node/stream", "node/listpack", "node/lzf", "node/sentinel", "node/cluster", "node/slotsync", "node/slot", "node/sim", "node/acl", "node/dialog"}
-	machines := []string{"node/repl", "node/pubsub", "node/tracking", "node/sentinel", "node/cluster", "node/slotsync"}
-	wire := []string{"node/resp", "node/event", "node/slot", "node/why", "node/cluster/bus", "node/cert", "node/version", // what any Redis says, names for what it does, and what it is secured with
-		"node/files", "node/syserr", "node/bilingual", "node/product"} // how systems differ, text in two languages, and which programs are ours
-	wire = append(wire, "node/config/confline")                                            // the syntax of any redis.conf
-	wire = append(wire, "node/process")                                                    // locks on files
-	wire = append(wire, "node/sparse")                                                     // a queue of bytes
-	wire = append(wire, "node/cli", "node/clusteradmin", "node/dialog", "node/secure")     // a client that works with any Redis
-	wire = append(wire, "node/check", "node/aof", "node/rdb", "node/listpack", "node/lzf") // checkers for the files of any Redis
+	program := []string{"tui", "tui/internal/cli", "tui/redislab", "tui/internal/cli/manual"}
+	pictures := []string{"tui/internal/draw/topo", "tui/internal/draw/lanes", "tui/internal/draw/flow", "tui/internal/draw/slots", "tui/internal/draw/beliefs", "tui/internal/draw/graph"}
+	pure := []string{"node/resp", "node/redis/rdb", "node/redis/aof", "node/machine/repl", "node/internal/part/clients/pubsub", "node/internal/part/clients/tracking", "node/engine/store", "node/engine/stream", "node/redis/listpack", "node/redis/lzf", "node/machine/sentinel", "node/machine/cluster", "node/machine/slotsync", "node/redis/slot", "node/machine/sim", "node/engine/acl", "node/client/dialog"}
+	machines := []string{"node/machine/repl", "node/internal/part/clients/pubsub", "node/internal/part/clients/tracking", "node/machine/sentinel", "node/machine/cluster", "node/machine/slotsync"}
+	wire := []string{"node/resp", "node/redis/event", "node/redis/slot", "node/redis/why", "node/redis/bus", "node/base/cert", "node/redis/version", // what any Redis says, names for what it does, and what it is secured with
+		"node/base/files", "node/base/syserr", "node/base/bilingual", "node/base/product"} // how systems differ, text in two languages, and which programs are ours
+	wire = append(wire, "node/redis/confline")                                                                            // the syntax of any redis.conf
+	wire = append(wire, "node/base/process")                                                                              // locks on files
+	wire = append(wire, "node/base/sparse")                                                                               // a queue of bytes
+	wire = append(wire, "node/client/cli", "node/client/clusteradmin", "node/client/dialog", "node/client/secure")        // a client that works with any Redis
+	wire = append(wire, "node/client/check", "node/redis/aof", "node/redis/rdb", "node/redis/listpack", "node/redis/lzf") // checkers for the files of any Redis
 	return []importRule{
 		{from: []string{"node/..."}, forbidden: []string{"lab/...", "exercises/...", "tui/...", "docker/..."}, includesTests: true,
 			reason: "a node is a server of its own: it knows nothing of labs and lessons"},
@@ -48,60 +48,60 @@ func importRules() []importRule {
 			reason: "only the in-process backend and the stand-in for miniredis know our own node: the others run any Redis"},
 		{from: []string{"lab"}, forbidden: backends,
 			reason: "a lab takes a backend as an argument"},
-		{from: []string{"lab/view"}, forbidden: []string{"lab", "lab/backend", "lab/clock", "lab/netfault", "lab/internal/...", "net", "net/...", "crypto/tls", "os", "os/...", goRedisModule + "/..."},
-			allowed: []string{"lab/internal/bytesize"},
+		{from: []string{"lab/view"}, forbidden: []string{"lab", "lab/backend", "lab/base/clock", "lab/backend/netfault", "lab/internal/...", "net", "net/...", "crypto/tls", "os", "os/...", goRedisModule + "/..."},
+			allowed: []string{"lab/base/bytesize"},
 			reason:  "a view is plain data and pure functions, so it also describes deployments that no lab runs"},
-		{from: []string{"lab/internal/configcheck", "lab/internal/seal"},
+		{from: []string{"lab/evidence/configcheck", "lab/base/seal"},
 			forbidden: []string{"lab/backend", "net", "net/http", "os/exec"},
 			reason:    "explain uses it, and must be unable to dial or to start a process"},
 		{from: []string{"lab/evidence/internal/health"}, forbidden: []string{"lab/evidence/internal/rules"},
 			reason: "an all-clear must not depend on which causes the rules know"},
 		{from: []string{"lab/backend", "lab/internal/..."}, forbidden: []string{"lab"},
 			reason: "the contract and the machinery are below the lab, and declare what they need from it"},
-		{from: []string{"lab/...", "node/..."}, except: []string{"lab/internal/deploy", "lab/twin/..."},
+		{from: []string{"lab/...", "node/..."}, except: []string{"lab/twin/internal/deploy", "lab/twin/..."},
 			forbidden: []string{"github.com/compose-spec/...", "go.yaml.in/...", "mvdan.cc/..."},
 			reason:    "the parsers of deployment files stay out of the module that other people's tests import"},
 		{from: []string{"node/...", "lab/...", "exercises/..."}, reason: "it is for tests",
-			forbidden: []string{"node/internal/nodetest", "lab/internal/testkit", "exercises/internal/lessontest",
+			forbidden: []string{"node/internal/nodetest", "lab/internal/tests/testkit", "exercises/internal/lessontest",
 				"lab/evidence/internal/statetest"}},
 		{from: []string{"exercises/..."}, except: []string{"exercises/internal/lessontest", "exercises/suite"},
 			forbidden: append([]string{"node/...", "tui/..."}, backends...), allowed: wire,
 			reason: "a lesson runs on every backend alike and without a terminal"},
-		{from: pictures, forbidden: []string{"lab", "lab/backend", "lab/netfault"}, isDirectOnly: true,
+		{from: pictures, forbidden: []string{"lab", "lab/backend", "lab/backend/netfault"}, isDirectOnly: true,
 			reason: "pictures are drawn from lab/view, so they need no running lab"},
-		{from: append([]string{"tui/i18n", "tui/widget"}, pictures...), forbidden: []string{goRedisModule + "/..."},
+		{from: append([]string{"tui/internal/ui/i18n", "tui/internal/ui/widget"}, pictures...), forbidden: []string{goRedisModule + "/..."},
 			reason: "texts and pictures take plain data: a package that reaches go-redis's types through kit or lab " +
 				"compiles its generic methods again (Go issue 56718)"},
 		{from: []string{"tui/..."}, except: program, forbidden: backends,
 			reason: "only the program itself names backends"},
-		{from: []string{"tui/..."}, except: program, forbidden: []string{"node", "node/data", "node/store", "node/command"},
+		{from: []string{"tui/..."}, except: program, forbidden: []string{"node", "node/engine/data", "node/engine/store", "node/engine/command"},
 			reason: "the terminal program sees nodes as any client does"},
 		{from: []string{"docker/..."}, forbidden: []string{"node/...", "exercises/...", "tui/..."}, allowed: wire,
 			reason: "containers are a backend like the others"},
-		{from: []string{"node/resp", "node/rdb", "node/aof"}, forbidden: []string{"node", "node/command", "node/config", "node/data", "node/pubsub", "node/repl", "node/store"},
+		{from: []string{"node/resp", "node/redis/rdb", "node/redis/aof"}, forbidden: []string{"node", "node/engine/command", "node/engine/config", "node/engine/data", "node/internal/part/clients/pubsub", "node/machine/repl", "node/engine/store"},
 			reason: "a codec imports nothing of the module but codecs"},
-		{from: []string{"node/stream", "node/listpack", "node/lzf"}, forbidden: []string{"node", "node/command", "node/config", "node/data", "node/store", "node/rdb"},
+		{from: []string{"node/engine/stream", "node/redis/listpack", "node/redis/lzf"}, forbidden: []string{"node", "node/engine/command", "node/engine/config", "node/engine/data", "node/engine/store", "node/redis/rdb"},
 			reason: "the structure of a value knows nothing of keys and files"},
-		{from: machines, forbidden: []string{"node", "node/command", "node/config", "node/data", "node/store"},
+		{from: machines, forbidden: []string{"node", "node/engine/command", "node/engine/config", "node/engine/data", "node/engine/store"},
 			reason: "a machine imports nothing of the module but codecs"},
-		{from: []string{"node/...", "lab/...", "exercises/...", "tui/..."}, forbidden: []string{"node/recording", "node/testcert", "node/mutate", "node/planted"},
+		{from: []string{"node/...", "lab/...", "exercises/...", "tui/..."}, forbidden: []string{"node/testkit/recording", "node/testkit/testcert", "node/testkit/mutate", "node/testkit/planted"},
 			reason: "what real Redis said is for tests, as are certificates made on the spot, and planted bugs"},
-		{from: []string{"node/cli", "node/clusteradmin", "node/dialog", "node/secure"}, forbidden: []string{"node", "node/data", "node/store", "node/host"},
+		{from: []string{"node/client/cli", "node/client/clusteradmin", "node/client/dialog", "node/client/secure"}, forbidden: []string{"node", "node/engine/data", "node/engine/store", "node/io/host"},
 			reason: "redis-cli sees a server as any client does"},
 		{from: []string{"node/..."}, except: []string{"node", "node/internal/..."}, forbidden: []string{"node/internal/..."}, isDirectOnly: true,
 			reason: "only package node wires the parts together"},
-		{from: []string{"node/host"}, forbidden: []string{"node", "node/command", "node/config", "node/data", "node/store", "node/resp", "node/repl", "node/sentinel"},
+		{from: []string{"node/io/host"}, forbidden: []string{"node", "node/engine/command", "node/engine/config", "node/engine/data", "node/engine/store", "node/resp", "node/machine/repl", "node/machine/sentinel"},
 			reason: "every part of a node stands on the host, so it knows none of them"},
-		{from: []string{"node/metrics", "node/migrate", "node/process", "node/thread"}, forbidden: []string{"node", "node/command", "node/config", "node/data", "node/store"},
+		{from: []string{"node/internal/part/core/metrics", "node/io/migrate", "node/base/process", "node/base/thread"}, forbidden: []string{"node", "node/engine/command", "node/engine/config", "node/engine/data", "node/engine/store"},
 			reason: "what they do needs nothing of a node"},
-		{from: []string{"node/transport", "node/link"}, forbidden: []string{"node", "node/command", "node/config", "node/data", "node/store", "node/resp", "node/repl", "node/sentinel", "node/persist"},
+		{from: []string{"node/io/transport", "node/io/link"}, forbidden: []string{"node", "node/engine/command", "node/engine/config", "node/engine/data", "node/engine/store", "node/resp", "node/machine/repl", "node/machine/sentinel", "node/engine/persist"},
 			reason: "connections carry bytes; what they mean is the business of who reads them"},
-		{from: []string{"node/sentinel", "node/cluster"}, forbidden: []string{"sync", "sync/..."},
+		{from: []string{"node/machine/sentinel", "node/machine/cluster"}, forbidden: []string{"sync", "sync/..."},
 			reason: "the machine belongs to whoever holds the node's lock"},
-		{from: []string{"tui/internal/step"}, isDirectOnly: true,
-			forbidden: []string{"github.com/charmbracelet/...", "tui/page/...", "tui/console", "net", "os", "sync/..."},
+		{from: []string{"tui/internal/lesson/step"}, isDirectOnly: true,
+			forbidden: []string{"github.com/charmbracelet/...", "tui/internal/page/...", "tui/internal/lesson/console", "net", "os", "sync/..."},
 			reason:    "the step machine only decides, and the lesson's page carries that out"},
-		{from: []string{"node/rdb"}, forbidden: []string{"time"},
+		{from: []string{"node/redis/rdb"}, forbidden: []string{"time"},
 			reason: "times are numbers in the data"},
 		{from: pure, forbidden: []string{"net", "os", "os/...", "syscall", "log", "log/..."},
 			reason: "codecs, machines and the keyspace get what they need as arguments and return what to do"},
@@ -110,8 +110,8 @@ func importRules() []importRule {
 
 // clockFreePackages returns the packages that must take the time as an argument.
 func clockFreePackages() []string {
-	return []string{"node/resp", "node/rdb", "node/aof", "node/repl", "node/pubsub", "node/tracking", "node/store", "node/stream", "node/sentinel", "node/cluster", "node/slot", "node/sim", "node/command",
-		"node/config", "node/data", "node/acl", "lab/view", "lab/netfault/rule", "tui/internal/step"}
+	return []string{"node/resp", "node/redis/rdb", "node/redis/aof", "node/machine/repl", "node/internal/part/clients/pubsub", "node/internal/part/clients/tracking", "node/engine/store", "node/engine/stream", "node/machine/sentinel", "node/machine/cluster", "node/redis/slot", "node/machine/sim", "node/engine/command",
+		"node/engine/config", "node/engine/data", "node/engine/acl", "lab/view", "lab/view/rule", "tui/internal/lesson/step"}
 }
 
 func TestBoundaries(t *testing.T) {
@@ -164,7 +164,7 @@ func checkNoHiddenState(t *testing.T, m modulePackages) {
 	for _, name := range m.names() {
 		p := m[name]
 		for _, use := range append(p.usesOfImport("math/rand/v2"), p.usesOfImport("math/rand")...) {
-			seedsOthers := name == "lab/internal/simtime" && use.what == "Seed" // go-redis draws from the global source, and a replay must repeat that
+			seedsOthers := name == "lab/internal/runtime/simtime" && use.what == "Seed" // go-redis draws from the global source, and a replay must repeat that
 			if !slices.Contains(makers, use.what) && !seedsOthers {
 				t.Errorf("%s: rand.%s is the global source: draw from one with a seed of its own", use.where, use.what)
 			}

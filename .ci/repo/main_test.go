@@ -8,7 +8,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // top is the repository's top folder.

@@ -31,7 +31,7 @@ func TestCodeNamesRealPages(t *testing.T) {
 func TestIndexListsEveryPage(t *testing.T) {
 	root := os.DirFS(top)
 	var listed []string
-	for _, page := range []string{"README.md", "lab/INDEX.md"} { // the first lists the guides
+	for _, page := range []string{"README.md", "lab/docs/INDEX.md"} { // the first lists the guides
 		links, _ := linksAndAnchors(t, root, page)
 		for _, link := range links {
 			listed = append(listed, path.Join(path.Dir(page), link))
@@ -39,7 +39,7 @@ func TestIndexListsEveryPage(t *testing.T) {
 	}
 	for _, page := range manualPages(t, root) {
 		if !slices.Contains(listed, page) {
-			t.Errorf("lab/INDEX.md has no link to %s", page)
+			t.Errorf("lab/docs/INDEX.md has no link to %s", page)
 		}
 	}
 }
@@ -47,10 +47,10 @@ func TestIndexListsEveryPage(t *testing.T) {
 func TestBadPointersAreFound(t *testing.T) {
 	root := fstest.MapFS{}
 	for name, text := range map[string]string{
-		"lab/a.go": "// See lab/TESTS.md#go, lab/TESTS.md#gone and lab/GONE.md.\npackage lab\n" +
+		"lab/a.go": "// See lab/docs/TESTS.md#go, lab/docs/TESTS.md#gone and lab/GONE.md.\npackage lab\n" +
 			"type T int\nfunc (*T) M() {}\nconst C = 1",
 		"tui/main.go": "package main\nfunc F() {}\nconst help = `see go doc ./lab`",
-		"lab/TESTS.md": "# Go\n`go doc redislab/lab T.M` `go doc redislab/lab.C` `go doc -all redislab/lab`\n" +
+		"lab/docs/TESTS.md": "# Go\n`go doc redislab/lab T.M` `go doc redislab/lab.C` `go doc -all redislab/lab`\n" +
 			"`go doc redislab/lab` `go doc redislab/lab T.N` `go doc ./tui F` `go doc ./gone T`",
 		"tui/CLASS.md":            "```\n# go doc redislab/lab T\n```\n",
 		".github/CONTRIBUTING.md": "`go doc ./tui`, or just `go doc`",
@@ -59,13 +59,13 @@ func TestBadPointersAreFound(t *testing.T) {
 	}
 	got := slices.Concat(misplacedGoDocs(t, root), brokenPageNames(t, root))
 	want := []string{
-		"lab/TESTS.md: go doc redislab/lab names no function or type",
-		"lab/TESTS.md: go doc redislab/lab T.N names nothing that the package has",
-		"lab/TESTS.md: go doc ./tui F names a program, whose users read the manual",
-		"lab/TESTS.md: go doc ./gone T names no package",
+		"lab/docs/TESTS.md: go doc redislab/lab names no function or type",
+		"lab/docs/TESTS.md: go doc redislab/lab T.N names nothing that the package has",
+		"lab/docs/TESTS.md: go doc ./tui F names a program, whose users read the manual",
+		"lab/docs/TESTS.md: go doc ./gone T names no package",
 		"tui/CLASS.md: go doc redislab/lab T is for readers who write no Go",
 		"tui/main.go: go doc ./lab is for readers who write no Go",
-		"lab/a.go: lab/TESTS.md#gone has no such heading",
+		"lab/a.go: lab/docs/TESTS.md#gone has no such heading",
 		"lab/a.go: lab/GONE.md is not there",
 	}
 	if !slices.Equal(got, want) {
@@ -76,7 +76,7 @@ func TestBadPointersAreFound(t *testing.T) {
 // isForGoProgrammers reports whether a page has sections for readers who write Go.
 func isForGoProgrammers(page string) bool {
 	return isForContributors(page) || slices.Contains([]string{
-		"docker/TESTS.md", "exercises/REFERENCE.md", "lab/EXPLORE.md", "lab/INDEX.md", "lab/SWEEP.md", "lab/TESTS.md",
+		"docker/TESTS.md", "exercises/REFERENCE.md", "lab/docs/EXPLORE.md", "lab/docs/INDEX.md", "lab/docs/SWEEP.md", "lab/docs/TESTS.md",
 		"lab/explore/libraries/README.md", "node/README.md",
 	}, page)
 }

@@ -12,7 +12,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/view"
-	"redislab/node/cluster/bus"
+	"redislab/node/redis/bus"
 )
 
 // meetHandshakeLesson: two nodes meet, packet by packet. Then the lesson shows how a node tells others which

@@ -11,7 +11,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/backend"
-	"redislab/node/cluster/bus"
+	"redislab/node/redis/bus"
 )
 
 // messageTypesLesson: how the bus carries a message for subscribers and a manual failover.

@@ -12,8 +12,8 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/backend"
-	"redislab/node/cluster/bus"
-	"redislab/node/version"
+	"redislab/node/redis/bus"
+	"redislab/node/redis/version"
 )
 
 // pingsLesson: how often a node sends pings, to which nodes, and how large they are.

@@ -14,7 +14,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/view"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // gossipSpreadLesson: how long it takes until all nodes know some news. The lesson measures six real nodes and simulates thousands.

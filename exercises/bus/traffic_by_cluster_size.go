@@ -10,7 +10,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/backend"
-	"redislab/node/cluster/bus"
+	"redislab/node/redis/bus"
 )
 
 const (

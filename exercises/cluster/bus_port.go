@@ -14,7 +14,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/view"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // busPortLesson: cluster nodes talk to each other on a separate port, which firewall rules may forget.

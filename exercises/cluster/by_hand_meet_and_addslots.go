@@ -9,7 +9,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/backend"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // threeAndPlainNodeTopology returns three nodes in cluster mode that don't know each other, and one node

@@ -11,7 +11,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/view"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // createClusterLesson: one command plans a cluster of six nodes, shows the plan and makes the cluster after a yes. It refuses nodes that are in use.

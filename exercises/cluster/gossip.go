@@ -13,8 +13,8 @@ import (
 	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/view"
-	"redislab/node/cluster/bus"
-	"redislab/node/version"
+	"redislab/node/redis/bus"
+	"redislab/node/redis/version"
 )
 
 // gossipLesson: what nodes tell each other, packet by packet, from a quiet minute to the election of a new master.

@@ -13,8 +13,8 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/view"
-	"redislab/node/files"
-	"redislab/node/version"
+	"redislab/node/base/files"
+	"redislab/node/redis/version"
 )
 
 // sharedAOFLesson: nothing locks an append-only file, so two nodes of a cluster can share one by mistake.

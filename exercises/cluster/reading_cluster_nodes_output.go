@@ -10,7 +10,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/view"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // readingOutputLesson: what the fields of CLUSTER NODES and CLUSTER INFO mean, and when they change.

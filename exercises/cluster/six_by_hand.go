@@ -7,7 +7,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // manualSixNodesLesson: the learner does by hand what the tool does, command by command. Old instructions contain mistakes, and the

@@ -11,7 +11,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/inproc"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // The tour's explanation says that the program followed ASK and MOVED, and learners should see both again and again.

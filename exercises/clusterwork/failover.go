@@ -11,7 +11,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab/view"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // failoverLesson: a master dies. The other nodes notice, agree and elect its replica.

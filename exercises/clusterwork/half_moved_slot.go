@@ -7,7 +7,7 @@ import (
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // The slot that the learner moves by hand, and its keys.

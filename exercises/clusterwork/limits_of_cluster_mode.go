@@ -8,7 +8,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab/view"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // clusterRestrictionsLesson: what a single node accepts and a cluster refuses.

@@ -7,7 +7,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab/view"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // manualFailoverLesson: the three forms of CLUSTER FAILOVER, and which safety steps each leaves out.

@@ -11,7 +11,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab/inproc"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // A client that reloads its slot map by the clock may learn of a move before it writes to the slot again. The lesson waits for a

@@ -12,8 +12,8 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab/backend"
 	"redislab/lab/view"
-	"redislab/node/event"
-	"redislab/node/version"
+	"redislab/node/redis/event"
+	"redislab/node/redis/version"
 )
 
 // stockKey is a key that belongs to node-1.

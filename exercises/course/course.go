@@ -4,14 +4,14 @@
 //	c, _ := course.Find(exercises.Courses(), exercises.BuildPathID)
 //	next, ok := c.Next("cluster/create", learner, nil)
 //
-// tui/app/go_on.go reads a course's fields to open what follows a lesson.
+// tui/internal/page/app/go_on.go reads a course's fields to open what follows a lesson.
 //
 // # Adding a course
 //
 //  1. Add an entry to the list behind Courses in exercises/path.go. redislab NAME, redislab list, redislab run and
 //     class plans then know its ID, and Continue returns to it.
 //  2. The screens lead one way, so most courses need no more. A new stage of that way needs an entry in
-//     tui/page/welcome/main_menu.go, and a case in stageAfter in tui/app/go_on.go.
+//     tui/internal/page/welcome/main_menu.go, and a case in stageAfter in tui/internal/page/app/go_on.go.
 package course
 
 import (

@@ -11,7 +11,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab/backend"
 	"redislab/lab/inproc"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // savingFiles is a backend that can't copy its nodes' memory, like those with processes.

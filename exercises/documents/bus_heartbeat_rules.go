@@ -9,8 +9,8 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/view"
-	"redislab/node/cluster/bus"
-	"redislab/node/slot"
+	"redislab/node/redis/bus"
+	"redislab/node/redis/slot"
 )
 
 // heartbeatSample is how many of the latest packets a rule for heartbeats judges. So it forgets what a node said

@@ -14,7 +14,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/inproc"
 	"redislab/lab/view"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // honestCheats lists the cheats that really do a task, as patterns of "lesson/form: cheat", with the reason.

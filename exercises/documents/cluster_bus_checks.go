@@ -11,8 +11,8 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
-	"redislab/node/cluster/bus"
-	"redislab/node/clusteradmin"
+	"redislab/node/client/clusteradmin"
+	"redislab/node/redis/bus"
 )
 
 // expectUsualBusPort expects a node's bus port to be its port plus 10000, unless the learner has chosen one.

@@ -11,8 +11,8 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/view"
-	"redislab/node/cluster/bus"
-	"redislab/node/event"
+	"redislab/node/redis/bus"
+	"redislab/node/redis/event"
 )
 
 // splitAtPromotion returns the packets before and from a node's first one as a master. ok is false unless the history

@@ -12,8 +12,8 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/view"
-	"redislab/node/cluster/bus"
-	"redislab/node/event"
+	"redislab/node/redis/bus"
+	"redislab/node/redis/event"
 )
 
 // ownSuspicions returns when nodes have begun to suspect a node during the learner's turn. Real Redis doesn't say.

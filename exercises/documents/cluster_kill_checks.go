@@ -10,7 +10,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/view"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // A plainKill is the death of a healthy member during the learner's turn, in a cluster that nothing else has disturbed.

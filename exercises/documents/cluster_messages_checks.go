@@ -10,7 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab/view"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // expectAllAcquainted expects every handshake to be complete. cluster_known_nodes alone also counts those under way.

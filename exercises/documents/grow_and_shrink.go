@@ -12,7 +12,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/message"
 	"redislab/lab/view"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // slotsToGrow is how many slots the document gives to the new master.

@@ -14,7 +14,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/message"
 	"redislab/lab/view"
-	"redislab/node/cluster/bus"
+	"redislab/node/redis/bus"
 )
 
 // typedLinesVal is how many lines the lab had recorded when the learner's turn began.

@@ -14,8 +14,8 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"redislab/node/freeport"
-	"redislab/node/testset"
+	"redislab/node/testkit/freeport"
+	"redislab/node/testkit/testset"
 )
 
 // passwordRecipe has the lines that document 1 tells people to put into their files.

@@ -8,8 +8,8 @@ import (
 	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	linkrule "redislab/lab/netfault/rule"
 	"redislab/lab/view"
+	linkrule "redislab/lab/view/rule"
 )
 
 // plannedCut is a cut between two groups of nodes that a lesson asks for, and that may last for several steps.

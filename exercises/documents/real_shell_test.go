@@ -25,8 +25,8 @@ import (
 	"redislab/lab"
 	"redislab/lab/inproc"
 	"redislab/lab/view"
-	"redislab/node/freeport"
-	"redislab/node/testset"
+	"redislab/node/testkit/freeport"
+	"redislab/node/testkit/testset"
 )
 
 // The lines with which a learner builds a lab also work in bash, with real Redis and the lab's files.

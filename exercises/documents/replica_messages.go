@@ -13,7 +13,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/message"
-	"redislab/node/config/confline"
+	"redislab/node/redis/confline"
 )
 
 // replicaMessagesLesson: the learner reads what a master and its replicas say, and then fails over by hand.

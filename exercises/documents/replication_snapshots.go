@@ -11,7 +11,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/view"
-	"redislab/node/rdb"
+	"redislab/node/redis/rdb"
 )
 
 // snapshotContent is what the checks need to know of an RDB file.

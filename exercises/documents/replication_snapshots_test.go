@@ -6,7 +6,7 @@ import (
 	"redislab/exercises/documents"
 	"redislab/exercises/kit"
 	"redislab/lab/inproc"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 func TestFlushingTheLoadedKeysLosesTheStep(t *testing.T) {

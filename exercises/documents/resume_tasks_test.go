@@ -12,7 +12,7 @@ import (
 	"redislab/exercises/documents"
 	"redislab/exercises/kit"
 	"redislab/lab/inproc"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // breakInTask leaves a task, and goes on with it.

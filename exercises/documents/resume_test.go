@@ -18,7 +18,7 @@ import (
 	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/lab/view"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 const ownKey = "my-own-key"

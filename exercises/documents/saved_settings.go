@@ -8,7 +8,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
-	"redislab/node/config/confline"
+	"redislab/node/redis/confline"
 )
 
 // savedValue returns the value that a node's file gives a directive, or fallback. The name must say replica and master.

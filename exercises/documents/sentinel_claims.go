@@ -13,7 +13,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/view"
-	"redislab/node/config/confline"
+	"redislab/node/redis/confline"
 )
 
 // These checks test what the routes say about sentinels that only watch. sentinel_failover_claims.go has the rest.

@@ -13,7 +13,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/view"
-	"redislab/node/config/confline"
+	"redislab/node/redis/confline"
 )
 
 // reconfigureTime is how long sentinels may take to bring a node into line.

@@ -12,7 +12,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab/inproc"
 	"redislab/lab/view"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // atTask takes a lesson's steps, and returns a learner who is about to begin its task.

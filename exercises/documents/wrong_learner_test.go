@@ -13,7 +13,7 @@ import (
 	"redislab/exercises/documents"
 	"redislab/exercises/kit"
 	"redislab/lab/inproc"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 func routesAndTour() []kit.Exercise {

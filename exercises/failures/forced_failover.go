@@ -9,7 +9,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab/backend"
 	"redislab/lab/view"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // forcedFailoverLesson: a replica that lags behind is to become master. The plain form refuses to lose anything, and FORCE does

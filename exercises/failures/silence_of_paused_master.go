@@ -10,7 +10,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/view"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // pausedMasterLesson: a master is paused for a moment, then for too long, and comes back before it is replaced.

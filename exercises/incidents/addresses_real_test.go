@@ -7,7 +7,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/proc"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 func TestNewIPsOnRealRedis(t *testing.T) {

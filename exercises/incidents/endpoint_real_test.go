@@ -7,7 +7,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/inproc"
 	"redislab/lab/proc"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // returningMaster is the balancer's incident without names: the old master gets writes unless the checks outlast its demotion.

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"redislab/lab/proc"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 func TestNamesOnRealRedis(t *testing.T) {

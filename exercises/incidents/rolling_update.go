@@ -9,7 +9,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/view"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // rollingUpdate: the master is stopped while its replica still loads under an IP that no sentinel knows. The link is slow enough that a

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"redislab/lab/say"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // AllowedAnswers lists the choices that agree with a question's explanation. Write them from that explanation, and

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"redislab/exercises/kit"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 func TestAllowedAnswersByVersion(t *testing.T) {

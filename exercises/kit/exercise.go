@@ -8,7 +8,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/backend"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // DefaultWithin is how long the lab waits for a Check that sets no Within.

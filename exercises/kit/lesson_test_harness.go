@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"redislab/lab/backend"
-	"redislab/node/syserr"
+	"redislab/node/base/syserr"
 )
 
 // lessonTestTimeout bounds one lesson in one mode, so that a hang fails and says where. It is far more than the longest lesson

@@ -3,7 +3,7 @@ package kit_test
 import (
 	"testing"
 
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 func TestMain(m *testing.M) {

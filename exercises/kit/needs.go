@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"redislab/lab/clock"
+	"redislab/lab/base/clock"
 	"redislab/lab/say"
 )
 

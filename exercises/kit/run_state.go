@@ -12,7 +12,7 @@ import (
 	"redislab/exercises/kit/wire"
 	"redislab/lab"
 	"redislab/lab/backend"
-	labclock "redislab/lab/clock"
+	labclock "redislab/lab/base/clock"
 	"redislab/node/resp"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"redislab/lab/clock"
+	"redislab/lab/base/clock"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

@@ -7,7 +7,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/say"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // The values of Since and Before for a lesson about one family of servers.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"redislab/lab"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // MaxItem is the number of the curriculum's last item.

@@ -10,7 +10,7 @@ import (
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab/clock"
+	"redislab/lab/base/clock"
 	"redislab/lab/view"
 )
 

@@ -10,7 +10,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/say"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 const (

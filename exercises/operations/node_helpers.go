@@ -9,7 +9,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // restart returns an action that restarts a node.

@@ -9,7 +9,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // slowCommandTime is how long the slow command of this lesson keeps a node busy.

@@ -14,7 +14,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/view"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 const (

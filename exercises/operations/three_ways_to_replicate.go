@@ -10,7 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
-	"redislab/node/config/confline"
+	"redislab/node/redis/confline"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/view"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // starBytesSentVal and chainBytesSentVal are the bytes that the master sent to its replicas, in a star and in a

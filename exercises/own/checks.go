@@ -9,7 +9,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab/textfile"
+	"redislab/lab/base/textfile"
 	"redislab/lab/view"
 )
 

@@ -11,7 +11,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/backend"
-	"redislab/lab/textfile"
+	"redislab/lab/base/textfile"
 )
 
 // The first words of lines for the lab. Any other line is one for the learner to type: "node-1> SET city Paris".

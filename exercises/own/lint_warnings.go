@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"redislab/exercises/kit"
-	"redislab/lab/textfile"
+	"redislab/lab/base/textfile"
 )
 
 // malformedLabFence matches lines that were meant to open a lab block. With a Chinese input method, the backtick key types "·".

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/lab/textfile"
+	"redislab/lab/base/textfile"
 )
 
 // The markup as people type it, with full-width marks and any kind of space.

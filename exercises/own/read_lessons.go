@@ -14,8 +14,8 @@ import (
 	"unicode/utf8"
 
 	"redislab/exercises/kit"
+	"redislab/lab/base/textfile"
 	"redislab/lab/say"
-	"redislab/lab/textfile"
 )
 
 //go:embed examples/*.md

@@ -14,7 +14,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/own"
 	"redislab/lab/inproc"
-	"redislab/node/mutate"
+	"redislab/node/testkit/mutate"
 )
 
 func folderWithFiles(files ...string) fstest.MapFS {

@@ -4,8 +4,8 @@ import (
 	"strings"
 
 	"redislab/exercises/kit"
-	"redislab/lab/textfile"
-	"redislab/node/version"
+	"redislab/lab/base/textfile"
+	"redislab/node/redis/version"
 )
 
 // parseVersionConstraint reads a line that says which servers the lesson is for: "since 7.4 valkey-9.0", "before 7.2" or "only valkey".

@@ -20,7 +20,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/inproc"
 	"redislab/lab/view"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // witnessWriter is a program of its own beside the playground's. It writes with a go-redis client that nobody observes, and measures itself how

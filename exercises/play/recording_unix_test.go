@@ -10,7 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
 	"redislab/lab"
-	"redislab/lab/clock"
+	"redislab/lab/base/clock"
 	"redislab/lab/inproc"
 	"redislab/lab/message"
 )

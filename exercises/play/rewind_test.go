@@ -12,7 +12,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/inproc"
 	"redislab/lab/view"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // describeLab describes what a learner sees of a lab: the nodes with their roles, the faults, and what the program has lost.

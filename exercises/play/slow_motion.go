@@ -8,7 +8,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/lab/view"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // Slowly is like [On] for a scenario that a search has found. If the lab's clock can be controlled, it runs in slow motion after each line and during each

@@ -17,7 +17,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/control"
 	"redislab/lab/inproc"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 func scriptOf(t *testing.T, lines string) play.Script {

@@ -18,7 +18,7 @@ func TestEditionsAreAsReleased(t *testing.T) {
 
 func checkEdition(t *testing.T, edition practice.Edition, folder string, exerciseCount int) {
 	files := edition.Files()
-	released, err := filepath.Glob("../../tui/cli/testdata/released/" + folder + "/*.[gm][od].txt") // .go and .md
+	released, err := filepath.Glob("../../tui/internal/cli/testdata/released/" + folder + "/*.[gm][od].txt") // .go and .md
 	released = slices.DeleteFunc(released, func(path string) bool { return filepath.Base(path) == "mine.go.txt" })
 	if err != nil || len(files) != len(released) {
 		t.Fatalf("the edition has %d files, %v; want %d", len(files), err, len(released))

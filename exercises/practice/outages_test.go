@@ -19,7 +19,7 @@ import (
 	"redislab/lab/explore"
 	"redislab/lab/inproc"
 	"redislab/lab/proc"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // failure is a row of the drill in the lab's command language, or another way to lose sentinels.

@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"redislab/exercises/practice"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 var runs = flag.Int("runs", 1, "how often each attempt is tested")

@@ -9,7 +9,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/backend"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 const lateWriteInSnapshotVal kit.Key[bool] = "in-snapshot" // whether the snapshot has what was written while it was sent

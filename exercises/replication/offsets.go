@@ -10,7 +10,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/exercises/kit/wire"
 	"redislab/lab"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // restartsLesson: how a restart affects a node's IDs and its next resynchronisation.

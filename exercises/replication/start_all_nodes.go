@@ -12,7 +12,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
-	"redislab/node/config/confline"
+	"redislab/node/redis/confline"
 )
 
 // startAllLesson: the learner configures and starts one master and two replicas.

@@ -10,7 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
-	"redislab/node/files"
+	"redislab/node/base/files"
 )
 
 // wipeData returns an action that deletes the files of a stopped node, except its configuration and its log.

@@ -14,7 +14,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/view"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // replicaSelectionLesson: which replica is promoted. Each step changes one criterion, starting with the weakest.

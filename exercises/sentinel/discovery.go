@@ -11,10 +11,10 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/backend"
-	"redislab/lab/netfault/rule"
 	"redislab/lab/view"
-	"redislab/node/config/confline"
-	"redislab/node/event"
+	"redislab/lab/view/rule"
+	"redislab/node/redis/confline"
+	"redislab/node/redis/event"
 )
 
 // discoveryLesson: sentinels get the master's address and find out everything else.

@@ -7,7 +7,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // The lesson stores the same code twice: as a function, and as a script that is called by its

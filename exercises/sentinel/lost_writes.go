@@ -8,7 +8,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/backend"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // lostWritesLesson: a master that is cut off still acknowledges writes, and all of them are lost later.

@@ -8,7 +8,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/backend"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // movedReplica is the replica that comes back at another address.

@@ -11,7 +11,7 @@ import (
 	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // The numbers of keys in the two measurements.

@@ -8,8 +8,8 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
-	"redislab/node/event"
-	"redislab/node/version"
+	"redislab/node/redis/event"
+	"redislab/node/redis/version"
 )
 
 // keyWrittenToOldMaster is a key written to the old master while that still considers itself a master.

@@ -16,7 +16,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/view"
-	"redislab/node/config/confline"
+	"redislab/node/redis/confline"
 )
 
 // How long checks wait. Each time is longer than the real limit and everything after it. It also covers tilt mode: a sentinel whose

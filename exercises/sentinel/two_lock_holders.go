@@ -7,7 +7,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/backend"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // The lock of the lesson, and the command that releases it. The holder only deletes a lock that

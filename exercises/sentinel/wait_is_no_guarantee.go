@@ -7,7 +7,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/backend"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // waitIsNoPromiseLesson: WAIT counts replicas that have the write, but another replica may be promoted.

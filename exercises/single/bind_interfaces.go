@@ -11,7 +11,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/backend"
-	"redislab/node/syserr"
+	"redislab/node/base/syserr"
 )
 
 // secondInterfaceIP stands for a second network card of the machine.

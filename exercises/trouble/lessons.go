@@ -13,7 +13,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 //go:embed *.md

@@ -9,7 +9,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/view"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // loseAWriteChallenge turns the roles around: nothing is broken, and the learner looks for the fault that loses a write.

@@ -9,7 +9,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // Two slots of node-1 with two keys each. The prose has the numbers, too.

@@ -8,7 +8,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/view"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 const (

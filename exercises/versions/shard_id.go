@@ -7,7 +7,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // initialShardIDVal is the ID of the shard of node-1 when the lesson begins.

@@ -8,8 +8,8 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
-	"redislab/node/config/confline"
-	"redislab/node/version"
+	"redislab/node/redis/confline"
+	"redislab/node/redis/version"
 )
 
 // waitAOFLesson: WAIT counts copies in memory, and WAITAOF copies on disk. Neither takes a write back.

@@ -6,7 +6,7 @@ import (
 	"redislab/exercises/internal/lessontest"
 	"redislab/exercises/suite"
 	"redislab/exercises/walkthrough"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 func TestMain(m *testing.M) { lessontest.Main(m) }

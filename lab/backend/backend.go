@@ -1,6 +1,6 @@
 // Package backend defines the contract between a lab and the place where its nodes run. A [Backend] gives each [NodeSpec] an address,
 // launches it as an [Instance], and reports its [Capabilities]. Packages lab/inproc, lab/proc and docker implement the contract, and
-// lab/labtest checks an implementation.
+// lab/backend/conformance checks an implementation.
 package backend
 
 import (
@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"redislab/lab/clock"
-	"redislab/lab/netfault"
+	"redislab/lab/backend/netfault"
+	"redislab/lab/base/clock"
 	"redislab/lab/view"
 )
 

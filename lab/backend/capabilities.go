@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"redislab/lab/say"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // Capability names something a backend can do and an exercise may need.

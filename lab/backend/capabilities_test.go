@@ -8,7 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"redislab/lab/backend"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 func TestCapabilities(t *testing.T) {

@@ -2,7 +2,7 @@ package backend
 
 import (
 	"redislab/lab/view"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // ConfigChecker is a Backend that can tell which lines of a configuration its servers refuse, without starting one.

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"redislab/lab/internal/bytesize"
+	"redislab/lab/base/bytesize"
 	"redislab/lab/say"
 )
 

@@ -7,7 +7,7 @@ import (
 	"redislab/lab/say"
 )
 
-// Image is what a running node has in memory. [redislab/node/option.Image] documents the fields.
+// Image is what a running node has in memory. [redislab/node/internal/part/core/option.Image] documents the fields.
 type Image struct {
 	Config    string `json:"config"`
 	Users     string `json:"users"`

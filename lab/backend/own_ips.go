@@ -4,7 +4,7 @@ import (
 	"net"
 	"strconv"
 
-	"redislab/lab/netfault"
+	"redislab/lab/backend/netfault"
 )
 
 // IPChanger is a Backend with Capabilities.ChangesIPs.

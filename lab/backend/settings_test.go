@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"redislab/lab/backend"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/testkit"
-	"redislab/node/version"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/tests/testkit"
+	"redislab/node/redis/version"
 )
 
 // spec returns a node with settings such as "hz=1". With a leading "m.", a setting is for the watched master m.

@@ -8,11 +8,11 @@ import (
 	"strconv"
 	"strings"
 
-	"redislab/lab/internal/spelling"
+	"redislab/lab/base/spelling"
+	"redislab/lab/base/textfile"
 	"redislab/lab/say"
-	"redislab/lab/textfile"
 	"redislab/lab/view"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // QuorumSetting is a setting of SENTINEL SET. In a configuration file the quorum is a part of the line "sentinel monitor".

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"redislab/lab/say"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // SpeaksDirective is the name of the directive that limits a node to one version.

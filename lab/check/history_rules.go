@@ -20,7 +20,7 @@ import (
 	"testing"
 	"time"
 
-	"redislab/lab/internal/history"
+	"redislab/lab/internal/clients/history"
 )
 
 // History records what a program has done in one test. It is safe for concurrent use. It reports each rule once, when it is first broken.

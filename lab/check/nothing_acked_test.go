@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"redislab/lab/check"
-	"redislab/lab/internal/testkit"
+	"redislab/lab/internal/tests/testkit"
 )
 
 type logRecorder struct {

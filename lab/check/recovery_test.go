@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"redislab/lab/check"
-	"redislab/lab/internal/testkit"
+	"redislab/lab/internal/tests/testkit"
 )
 
 func TestRecoversWithin(t *testing.T) {

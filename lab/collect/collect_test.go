@@ -20,9 +20,9 @@ import (
 	"redislab/lab/evidence"
 	"redislab/lab/inproc"
 	"redislab/lab/proc"
-	"redislab/node/recording"
+	"redislab/node/redis/version"
 	"redislab/node/resp"
-	"redislab/node/version"
+	"redislab/node/testkit/recording"
 )
 
 const password = "hunter2"
@@ -341,7 +341,7 @@ func (c recordingConn) Write(request []byte) (int, error) {
 }
 
 func checkOnlyReads(t *testing.T, l *lab.Lab) {
-	page, err := os.ReadFile("../COLLECT.md")
+	page, err := os.ReadFile("../docs/COLLECT.md")
 	check(t, err)
 	listed := regexp.MustCompile("(?s)\\| sent to .*?\n\n").FindString(string(page))
 	checkListed := func(words []string) {

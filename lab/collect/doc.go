@@ -8,5 +8,5 @@
 // It sends only commands that read. It dials the first node, and the addresses that nodes give for their masters, replicas, sentinels and
 // cluster members.
 //
-// The manual is lab/COLLECT.md. It says which addresses are dialled, where passwords go, and what the files are.
+// The manual is lab/docs/COLLECT.md. It says which addresses are dialled, where passwords go, and what the files are.
 package collect

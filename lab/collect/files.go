@@ -11,10 +11,10 @@ import (
 	"strings"
 	"time"
 
+	"redislab/lab/base/output"
 	"redislab/lab/evidence"
-	"redislab/lab/output"
 	"redislab/lab/say"
-	"redislab/node/files"
+	"redislab/node/base/files"
 )
 
 // MissingFile is the name of the file that lists the Missing addresses, if there are any.

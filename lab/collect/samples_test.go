@@ -20,7 +20,7 @@ import (
 	"redislab/lab/inproc"
 	"redislab/lab/verdict"
 	"redislab/lab/view"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // collectFiles returns the text of each file by the node's address, or by collect.MissingFile.

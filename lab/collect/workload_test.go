@@ -21,10 +21,10 @@ import (
 	"redislab/lab/evidence"
 	"redislab/lab/proc"
 	"redislab/lab/verdict"
-	"redislab/node/recording"
+	"redislab/node/redis/version"
 	"redislab/node/resp"
-	"redislab/node/testset"
-	"redislab/node/version"
+	"redislab/node/testkit/recording"
+	"redislab/node/testkit/testset"
 )
 
 // workload has the paragraphs of testdata/writes.txt.

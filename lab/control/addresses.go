@@ -7,8 +7,8 @@ import (
 	"strconv"
 
 	"redislab/lab"
-	"redislab/lab/internal/gateway"
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/clients/gateway"
 )
 
 // Info is what a program needs to use the lab.

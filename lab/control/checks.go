@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"redislab/lab"
-	"redislab/lab/internal/adminconn"
-	"redislab/lab/internal/history"
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/clients/history"
+	"redislab/lab/internal/nodes/adminconn"
 	"redislab/lab/say"
 	"redislab/lab/verdict"
 )

@@ -9,13 +9,13 @@ import (
 	"strings"
 
 	"redislab/lab"
-	"redislab/lab/internal/adminconn"
-	"redislab/lab/internal/fault"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/spelling"
-	"redislab/lab/netfault/rule"
+	"redislab/lab/base/lists"
+	"redislab/lab/base/spelling"
+	"redislab/lab/internal/faults/fault"
+	"redislab/lab/internal/nodes/adminconn"
 	"redislab/lab/say"
 	"redislab/lab/view"
+	"redislab/lab/view/rule"
 	"redislab/node/resp"
 )
 

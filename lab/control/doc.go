@@ -7,6 +7,6 @@
 //
 // The program then posts commands such as "kill master" to $REDISLAB_URL. Anyone who knows that URL controls the lab.
 //
-// The manual is lab/LANGUAGES.md. It has the routes and their replies (lab/LANGUAGES.md#the-http-api), and says which
-// of a program's processes can outlive the lab (lab/LANGUAGES.md#when-your-command-ends).
+// The manual is lab/docs/LANGUAGES.md. It has the routes and their replies (lab/docs/LANGUAGES.md#the-http-api), and says which
+// of a program's processes can outlive the lab (lab/docs/LANGUAGES.md#when-your-command-ends).
 package control

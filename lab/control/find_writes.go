@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"redislab/lab"
-	"redislab/lab/internal/history"
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/clients/history"
 	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/node/resp"

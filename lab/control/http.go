@@ -15,8 +15,8 @@ import (
 	"strings"
 
 	"redislab/lab"
+	"redislab/lab/base/secret"
 	"redislab/lab/say"
-	"redislab/lab/secret"
 	"redislab/lab/view"
 )
 

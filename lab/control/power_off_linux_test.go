@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"redislab/lab/backend/netfault"
 	"redislab/lab/control"
-	"redislab/lab/netfault"
 )
 
 func dialAndPing(t *testing.T, addr string) *net.TCPConn {

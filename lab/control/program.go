@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"redislab/lab"
-	"redislab/lab/internal/gateway"
+	"redislab/lab/internal/clients/gateway"
 	"redislab/lab/say"
 )
 

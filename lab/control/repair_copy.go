@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"redislab/lab"
-	"redislab/lab/internal/history"
-	"redislab/lab/internal/holdings"
-	"redislab/lab/internal/keptdir"
+	"redislab/lab/internal/clients/history"
+	"redislab/lab/internal/nodes/holdings"
+	"redislab/lab/internal/nodes/keptdir"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

@@ -8,7 +8,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/control"
-	"redislab/lab/internal/testkit"
+	"redislab/lab/internal/tests/testkit"
 	"redislab/lab/verdict"
 	"redislab/lab/view"
 )

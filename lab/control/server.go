@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"redislab/lab"
-	"redislab/lab/internal/gateway"
-	"redislab/lab/netfault"
+	"redislab/lab/backend/netfault"
+	"redislab/lab/internal/clients/gateway"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

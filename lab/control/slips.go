@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"redislab/lab"
-	"redislab/lab/internal/faultlog"
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
+	"redislab/lab/base/secret"
+	"redislab/lab/internal/faults/faultlog"
 	"redislab/lab/say"
-	"redislab/lab/secret"
 	"redislab/lab/verdict"
 )
 

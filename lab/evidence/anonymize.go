@@ -9,11 +9,11 @@ import (
 	"slices"
 	"strings"
 
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence/internal/address"
 	"redislab/lab/evidence/internal/rules"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/lists"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // commonWords identify nobody, and the report's own sentences need them.

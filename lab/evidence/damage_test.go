@@ -13,7 +13,7 @@ import (
 
 	"redislab/lab/evidence"
 	"redislab/lab/verdict"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 var damageSeeds = flag.Int("damage-seeds", testset.Count(2, 8), "how often TestDamageNeverClears damages each input")

@@ -20,5 +20,5 @@
 //
 // Misspelled directives and invalid values are found only if you set [Input.Checker].
 //
-// The manual is lab/EXPLAIN.md. It has the formats of the input, the kinds of finding and the limits.
+// The manual is lab/docs/EXPLAIN.md. It has the formats of the input, the kinds of finding and the limits.
 package evidence

@@ -5,10 +5,10 @@ import (
 	"maps"
 	"strings"
 
+	"redislab/lab/base/lists"
+	"redislab/lab/base/secret"
+	"redislab/lab/evidence/carry"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/carry"
-	"redislab/lab/internal/lists"
-	"redislab/lab/secret"
 )
 
 // Facts is what a node says of itself and of others, for package twin. Secrets are stand-ins. [Report.Anonymize]

@@ -20,9 +20,9 @@ import (
 
 	"redislab/lab/evidence"
 	"redislab/lab/proc"
-	"redislab/node/recording"
-	"redislab/node/testset"
-	"redislab/node/version"
+	"redislab/node/redis/version"
+	"redislab/node/testkit/recording"
+	"redislab/node/testkit/testset"
 )
 
 var (

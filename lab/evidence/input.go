@@ -6,13 +6,13 @@ import (
 	"sync"
 	"time"
 
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence/internal/reading"
 	"redislab/lab/evidence/internal/report"
 	"redislab/lab/evidence/internal/rules"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/lists"
 	"redislab/lab/view"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // The lines that mark the files of collect and watch.

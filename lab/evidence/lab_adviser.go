@@ -9,9 +9,9 @@ import (
 	"redislab/lab/evidence/internal/address"
 	"redislab/lab/evidence/internal/report"
 	"redislab/lab/evidence/internal/rules"
+	"redislab/lab/evidence/internal/runbook"
 	"redislab/lab/evidence/internal/sentence"
-	"redislab/lab/internal/kinds"
-	"redislab/lab/internal/runbook"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

@@ -13,7 +13,7 @@ import (
 
 	"redislab/lab/evidence"
 	"redislab/lab/twin"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 var pastSeeds = flag.Int("past-seeds", testset.Count(3, 12), "how many pasts TestAPastChangesNothing gives each input")

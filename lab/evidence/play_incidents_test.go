@@ -15,7 +15,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/evidence"
-	"redislab/lab/internal/kinds"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/view"
 )
 

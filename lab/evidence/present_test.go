@@ -19,7 +19,7 @@ import (
 	"redislab/lab/evidence"
 	"redislab/lab/inproc"
 	"redislab/lab/verdict"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 var presentSeeds = flag.Int("present-seeds", testset.SampleSize(2, 6), "how often a deployment's logs are changed")

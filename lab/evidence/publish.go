@@ -3,10 +3,10 @@ package evidence
 import (
 	"slices"
 
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence/internal/report"
 	"redislab/lab/evidence/internal/rules"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/lists"
 	"redislab/lab/view"
 )
 

@@ -8,7 +8,7 @@ import (
 	"redislab/lab/evidence/internal/state"
 	"redislab/lab/say"
 	"redislab/lab/view"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // Replay gives the state of the deployment after each entry of a report's timeline. It assumes nothing from later

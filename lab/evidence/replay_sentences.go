@@ -6,9 +6,9 @@ import (
 
 	"redislab/lab/evidence/internal/rules"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/kinds"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/view"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // sentences says what each entry means, by the key that sentenceKey returns. {node} is the entry's writer, and {other}

@@ -5,11 +5,11 @@ import (
 	"strings"
 	"time"
 
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence/internal/reading"
 	"redislab/lab/evidence/internal/rules"
+	"redislab/lab/evidence/internal/runbook"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/runbook"
 )
 
 // Restart is what a watcher has seen of a master that came back as a master.

@@ -14,10 +14,10 @@ import (
 	"strings"
 	"testing"
 
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence"
 	"redislab/lab/evidence/internal/reading"
-	"redislab/lab/internal/lists"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 func asJSON(t testing.TB, r *evidence.Report) string {
@@ -34,10 +34,10 @@ func importsOf(t *testing.T, dir string) []string {
 }
 
 func TestNothingCanDialOrRun(t *testing.T) {
-	safe := strings.Fields(`lab/internal/bytesize lab/internal/carry lab/internal/clienterror lab/internal/configcheck
-		lab/internal/kinds lab/internal/lineends lab/internal/lists lab/internal/runbook lab/internal/seal lab/say
-		lab/secret lab/textfile lab/verdict lab/view node/config/confline node/event node/rdb node/resp node/version
-		node/why`)
+	safe := strings.Fields(`lab/base/bytesize lab/evidence/carry lab/evidence/internal/clienterror lab/evidence/configcheck
+		lab/evidence/kinds lab/base/lineends lab/base/lists lab/evidence/internal/runbook lab/base/seal lab/say
+		lab/base/secret lab/base/textfile lab/verdict lab/view node/redis/confline node/redis/event node/redis/rdb node/resp node/redis/version
+		node/redis/why`)
 	mayDial := regexp.MustCompile(`^(net|net/http|os/exec|syscall)$|^(lab|node)\b|redis`)
 	dirs, err := filepath.Glob("internal/*")
 	check(t, err)

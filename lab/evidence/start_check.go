@@ -6,13 +6,13 @@ import (
 	"strings"
 	"time"
 
+	"redislab/lab/base/lineends"
 	"redislab/lab/evidence/internal/reading"
 	"redislab/lab/evidence/internal/rules"
+	"redislab/lab/evidence/internal/runbook"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/lineends"
-	"redislab/lab/internal/runbook"
 	"redislab/lab/say"
-	"redislab/node/config/confline"
+	"redislab/node/redis/confline"
 )
 
 // ConfigFile is a configuration file on this machine. A server that fails to start with one often leaves no log: with

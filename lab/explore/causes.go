@@ -8,11 +8,11 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/backend"
-	"redislab/lab/internal/history"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/story"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/clients/history"
+	"redislab/lab/internal/clients/story"
 	"redislab/lab/say"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // The functions in this file look for what commonly breaks a program, among the commands that a filter accepts. They know the commands and the

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"redislab/lab"
-	"redislab/lab/internal/history"
-	"redislab/lab/internal/traffic"
+	"redislab/lab/internal/clients/history"
+	"redislab/lab/internal/clients/traffic"
 	"redislab/lab/say"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 func recordWithFaultAt(at time.Duration) runRecord {

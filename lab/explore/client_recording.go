@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"redislab/lab"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/tap"
-	"redislab/lab/internal/traffic"
-	"redislab/lab/netfault"
+	"redislab/lab/backend/netfault"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/clients/tap"
+	"redislab/lab/internal/clients/traffic"
 	"redislab/lab/view"
 	"redislab/node/resp"
 )

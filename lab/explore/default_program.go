@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"redislab/lab"
-	"redislab/lab/internal/history"
+	"redislab/lab/internal/clients/history"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

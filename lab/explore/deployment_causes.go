@@ -7,8 +7,8 @@ import (
 	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/say"
-	"redislab/node/event"
-	"redislab/node/why"
+	"redislab/node/redis/event"
+	"redislab/node/redis/why"
 )
 
 // findNoFailover finds a master that is o_down when the run ends, and that no sentinel can replace.

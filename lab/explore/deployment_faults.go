@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"redislab/lab/backend"
-	"redislab/lab/internal/fault"
+	"redislab/lab/internal/faults/fault"
 	"redislab/lab/view"
 )
 

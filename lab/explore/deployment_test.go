@@ -10,7 +10,7 @@ import (
 	"redislab/lab/explore"
 	"redislab/lab/inproc"
 	"redislab/lab/say"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 func parseTopology(t *testing.T, text string) lab.Topology {

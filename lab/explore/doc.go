@@ -12,13 +12,13 @@
 //		s.MustHave(t, placed)
 //	}, explore.Within(explore.Minority))
 //
-// It tries single faults systematically first. With [InRealTime], it also runs programs that simulated time can't. The manual is lab/EXPLORE.md.
+// It tries single faults systematically first. With [InRealTime], it also runs programs that simulated time can't. The manual is lab/docs/EXPLORE.md.
 //
 // The package has two halves, which run in different processes. [Search] decides what to try and sends each [Job] to a [Pool] of workers. In a
 // worker, [Serve] receives the job and a [Run] plays it in a lab. Workers are processes because a process can run only one simulation at a
 // time, and so that a program that panics or hangs takes down only its own worker.
 //
-// [Drill] plays a fixed list of failures against a long-running program instead. Its manual is lab/DRILL.md.
+// [Drill] plays a fixed list of failures against a long-running program instead. Its manual is lab/docs/DRILL.md.
 //
-// The order of a search's schedules is in lab/EXPLORE.md#the-order-of-the-schedules.
+// The order of a search's schedules is in lab/docs/EXPLORE.md#the-order-of-the-schedules.
 package explore

@@ -9,7 +9,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/backend"
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
 	"redislab/lab/say"
 	"redislab/lab/verdict"
 )

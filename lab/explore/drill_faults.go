@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"redislab/lab"
-	"redislab/lab/internal/fault"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/traffic"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/clients/traffic"
+	"redislab/lab/internal/faults/fault"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/traffic"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/clients/traffic"
 	"redislab/lab/say"
 )
 

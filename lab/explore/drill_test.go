@@ -14,13 +14,13 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab"
+	"redislab/lab/base/lists"
 	"redislab/lab/explore"
 	"redislab/lab/inproc"
-	"redislab/lab/internal/goredis"
-	"redislab/lab/internal/lists"
+	"redislab/lab/internal/clients/goredis"
 	"redislab/lab/say"
 	"redislab/lab/verdict"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // drill runs a drill inside a bubble, so its minutes take no time.

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"redislab/lab"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/traffic"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/clients/traffic"
 	"redislab/lab/say"
 	"redislab/lab/verdict"
 )

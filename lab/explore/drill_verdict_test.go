@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"redislab/lab"
-	"redislab/lab/internal/fault"
-	"redislab/lab/internal/faultlog"
+	"redislab/lab/internal/faults/fault"
+	"redislab/lab/internal/faults/faultlog"
 	"redislab/lab/say"
 	"redislab/lab/verdict"
 )

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"redislab/lab"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/story"
-	"redislab/lab/internal/traffic"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/clients/story"
+	"redislab/lab/internal/clients/traffic"
 	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/node/resp"

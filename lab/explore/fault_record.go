@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"redislab/lab"
-	"redislab/lab/internal/faultlog"
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/faults/faultlog"
 	"redislab/lab/say"
 )
 

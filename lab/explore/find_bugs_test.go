@@ -8,7 +8,7 @@ import (
 	"redislab/lab/explore"
 	"redislab/lab/inproc"
 	"redislab/lab/say"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // REDISLAB_SEED and REDISLAB_SCHEDULES make a longer trial of these tests: see make explore.

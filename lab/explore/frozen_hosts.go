@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"redislab/lab/backend"
-	"redislab/lab/internal/fault"
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/faults/fault"
 )
 
 // pauseHost freezes a master and a sentinel at once, as when their host hangs. Only frozenHostSchedules uses it.

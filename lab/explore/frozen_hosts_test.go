@@ -12,9 +12,9 @@ import (
 	"redislab/lab/check"
 	"redislab/lab/explore"
 	"redislab/lab/inproc"
-	"redislab/lab/internal/testkit"
+	"redislab/lab/internal/tests/testkit"
 	"redislab/lab/verdict"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 func sentinelsWith(t *testing.T, setting string) lab.Topology {

@@ -6,8 +6,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"redislab/lab/clock"
-	"redislab/lab/internal/history"
+	"redislab/lab/base/clock"
+	"redislab/lab/internal/clients/history"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

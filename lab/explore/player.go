@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"redislab/lab"
-	"redislab/lab/internal/story"
+	"redislab/lab/internal/clients/story"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

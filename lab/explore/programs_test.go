@@ -18,7 +18,7 @@ import (
 	"redislab/lab/explore"
 	"redislab/lab/inproc"
 	"redislab/lab/say"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 func skipUnlessLong(t *testing.T) {

@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"redislab/lab"
-	"redislab/lab/internal/adopt"
-	"redislab/lab/internal/caller"
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
+	"redislab/lab/base/secret"
+	"redislab/lab/internal/clients/adopt"
+	"redislab/lab/internal/runtime/caller"
 	"redislab/lab/say"
-	"redislab/lab/secret"
 	"redislab/lab/verdict"
 	"redislab/node/resp"
 )

@@ -12,8 +12,8 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/backend"
-	"redislab/lab/clock"
-	"redislab/lab/internal/topology"
+	"redislab/lab/base/clock"
+	"redislab/lab/internal/nodes/topology"
 	"redislab/lab/say"
 )
 

@@ -12,11 +12,11 @@ import (
 	"redislab/lab/explore"
 	"redislab/lab/inproc"
 	"redislab/lab/say"
-	"redislab/node/planted"
-	"redislab/node/testset"
+	"redislab/node/testkit/planted"
+	"redislab/node/testkit/testset"
 )
 
-// The trials take minutes. They give the figures in lab/MEASUREMENTS.md: make explore.
+// The trials take minutes. They give the figures in lab/docs/MEASUREMENTS.md: make explore.
 func skipUnlessRelease(t *testing.T) { testset.Release.Only(t) }
 
 func writeForAMinute(t *testing.T, l *lab.Lab) {
@@ -122,15 +122,15 @@ var plantedBugs = []struct {
 	found    string
 }{
 	{
-		planted.Bug{Name: "a master serves keys that have moved", File: "node/cluster/route.go", Right: `m.report.redirect("ASK", q, m.slots.migrating[q.Slot])`, Wrong: `""`},
+		planted.Bug{Name: "a master serves keys that have moved", File: "node/machine/cluster/route.go", Right: `m.report.redirect("ASK", q, m.slots.migrating[q.Slot])`, Wrong: `""`},
 		lab.Cluster(3, 1), checkNoWriteLost, []explore.Fault{explore.Reshard, explore.Failover, explore.LoseReply, explore.CutClient}, "open-slot",
 	},
 	{
-		planted.Bug{Name: "sentinels leave an old master alone", File: "node/sentinel/info.go", Right: "inst.noDownFor(m.now, wait) && m.now.Sub(inst.roleSince) > wait", Wrong: "wait < 0"},
+		planted.Bug{Name: "sentinels leave an old master alone", File: "node/machine/sentinel/info.go", Right: "inst.noDownFor(m.now, wait) && m.now.Sub(inst.roleSince) > wait", Wrong: "wait < 0"},
 		sentinelTopology(), func(t *testing.T, l *lab.Lab) { sessionService(t, l, true) }, explore.Faults(), "the lab does not recover",
 	},
 	{
-		planted.Bug{Name: "a master without a majority goes on", File: "node/cluster/health.go", Right: "reachable < h.majority()", Wrong: "false"},
+		planted.Bug{Name: "a master without a majority goes on", File: "node/machine/cluster/health.go", Right: "reachable < h.majority()", Wrong: "false"},
 		lab.Cluster(3, 1, lab.Set("cluster-node-timeout", "2000"), lab.Set("cluster-require-full-coverage", "no")), checkLossIsBounded,
 		[]explore.Fault{explore.Isolate, explore.Pause, explore.Failover, explore.Reshard}, "are lost",
 	},

@@ -7,11 +7,11 @@ import (
 	"net"
 	"syscall"
 
-	"redislab/lab/internal/adopt"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/simtime"
-	"redislab/lab/internal/tap"
-	"redislab/node/syserr"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/clients/adopt"
+	"redislab/lab/internal/clients/tap"
+	"redislab/lab/internal/runtime/simtime"
+	"redislab/node/base/syserr"
 )
 
 // Libraries hold a mutex while they ask the sentinels for the master, so any wait there would stop simulated time. That includes the pauses between the

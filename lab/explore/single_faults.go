@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"redislab/lab/backend"
-	"redislab/lab/internal/traffic"
+	"redislab/lab/internal/clients/traffic"
 	"redislab/lab/view"
 )
 

@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"redislab/lab"
-	"redislab/lab/internal/adopt"
-	"redislab/lab/internal/testkit"
+	"redislab/lab/internal/clients/adopt"
+	"redislab/lab/internal/tests/testkit"
 )
 
 func TestCoverageNamesEachSoftening(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"redislab/lab/backend"
-	"redislab/lab/internal/fault"
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/faults/fault"
 	"redislab/lab/view"
 )
 

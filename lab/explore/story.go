@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"redislab/lab"
-	"redislab/lab/internal/history"
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/clients/history"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

@@ -17,7 +17,7 @@ import (
 	"redislab/lab/inproc"
 	"redislab/lab/proc"
 	"redislab/lab/say"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // ordersBesideALog writes a log entry before each order, and checks only the orders. It reads from the master only.

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"redislab/lab"
-	"redislab/lab/internal/history"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/traffic"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/clients/history"
+	"redislab/lab/internal/clients/traffic"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

@@ -17,7 +17,7 @@ import (
 	"redislab/lab/inproc"
 	"redislab/lab/say"
 	"redislab/lab/verdict"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // stuckClient is a program that doesn't recover from some fault, unless it is fixed.

@@ -2,9 +2,9 @@ package explore
 
 import (
 	"redislab/lab"
-	"redislab/lab/internal/story"
+	"redislab/lab/internal/clients/story"
 	"redislab/lab/view"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // Moment is something that a step waits for. The step strikes within a millisecond, which is less than a message takes between master and replica.

@@ -10,12 +10,12 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/backend"
-	"redislab/lab/internal/history"
-	"redislab/lab/internal/tap"
-	"redislab/lab/internal/traffic"
-	"redislab/lab/netfault/rule"
+	"redislab/lab/internal/clients/history"
+	"redislab/lab/internal/clients/tap"
+	"redislab/lab/internal/clients/traffic"
 	"redislab/lab/say"
 	"redislab/lab/view"
+	"redislab/lab/view/rule"
 )
 
 // clientWatch is what a run knows about the program's health.

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"redislab/lab"
-	"redislab/lab/internal/simtime"
+	"redislab/lab/internal/runtime/simtime"
 )
 
 // A worker reads jobs from its standard input, one on each line. What it writes is the output of its test, with reports in between. A report is a line with

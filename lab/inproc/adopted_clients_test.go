@@ -16,10 +16,10 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab"
+	"redislab/lab/base/lists"
 	"redislab/lab/inproc"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/testkit"
-	"redislab/node/testset"
+	"redislab/lab/internal/tests/testkit"
+	"redislab/node/testkit/testset"
 )
 
 type wrappedClient struct{ redis.UniversalClient }

@@ -12,9 +12,9 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
-	"redislab/lab/netfault/rule"
-	"redislab/node/event"
-	"redislab/node/testset"
+	"redislab/lab/view/rule"
+	"redislab/node/redis/event"
+	"redislab/node/testkit/testset"
 )
 
 // atomicMove is a cluster in simulated time in which slot 3300, that of {b}, is about to go from source to target.

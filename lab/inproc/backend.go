@@ -13,16 +13,16 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/backend"
-	"redislab/lab/clock"
+	"redislab/lab/backend/netfault"
+	"redislab/lab/base/clock"
 	"redislab/lab/explore"
-	"redislab/lab/internal/decoy"
-	"redislab/lab/internal/simtime"
-	"redislab/lab/netfault"
-	"redislab/lab/netfault/rule"
+	"redislab/lab/internal/runtime/simtime"
+	"redislab/lab/internal/sockets/decoy"
 	"redislab/lab/view"
+	"redislab/lab/view/rule"
 	"redislab/node"
-	"redislab/node/persist"
-	"redislab/node/version"
+	"redislab/node/engine/persist"
+	"redislab/node/redis/version"
 )
 
 // Backend runs nodes in this process.

@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"redislab/lab/view"
-	"redislab/node/config"
-	"redislab/node/config/confline"
-	"redislab/node/sentinel"
-	"redislab/node/version"
+	"redislab/node/engine/config"
+	"redislab/node/machine/sentinel"
+	"redislab/node/redis/confline"
+	"redislab/node/redis/version"
 )
 
 // CheckConfig implements [backend.ConfigChecker] with the parser that the nodes start with.

@@ -15,14 +15,14 @@ import (
 	"go.uber.org/goleak"
 
 	"redislab/lab"
+	"redislab/lab/backend/conformance"
 	"redislab/lab/inproc"
-	"redislab/lab/labtest"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 func TestMain(m *testing.M) {
 	testset.OneThread()
-	if err := labtest.SideBySide(); err != nil {
+	if err := conformance.SideBySide(); err != nil {
 		panic(err)
 	}
 	goleak.VerifyTestMain(testset.AwaitingProbes{M: m})
@@ -30,16 +30,16 @@ func TestMain(m *testing.M) {
 
 func TestConformanceOnLoopback(t *testing.T) {
 	testset.All.Only(t)
-	labtest.Run(t, labtest.Subject{New: func(testing.TB) lab.Backend { return inproc.New() }})
+	conformance.Run(t, conformance.Subject{New: func(testing.TB) lab.Backend { return inproc.New() }})
 }
 
 func TestConformanceApart(t *testing.T) {
 	testset.All.Only(t)
-	labtest.Run(t, labtest.Subject{New: func(testing.TB) lab.Backend { return inproc.New(inproc.Apart(32 << 20)) }, Sample: true})
+	conformance.Run(t, conformance.Subject{New: func(testing.TB) lab.Backend { return inproc.New(inproc.Apart(32 << 20)) }, Sample: true})
 }
 
 func TestConformanceInSimulatedTime(t *testing.T) {
-	labtest.Run(t, labtest.Subject{
+	conformance.Run(t, conformance.Subject{
 		New:    func(testing.TB) lab.Backend { return inproc.Sim() },
 		Bubble: inproc.Bubble,
 		Sample: true,

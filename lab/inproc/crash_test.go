@@ -13,7 +13,7 @@ import (
 	"redislab/lab/backend"
 	"redislab/lab/inproc"
 	"redislab/lab/view"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // panickingBackend is a backend with a node that has a bug: once armed, the node panics when it reports an event or looks up how to answer a

@@ -9,7 +9,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 const gb = 1 << 30

@@ -10,8 +10,8 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/explore"
-	"redislab/lab/internal/decoy"
-	"redislab/node/syserr"
+	"redislab/lab/internal/sockets/decoy"
+	"redislab/node/base/syserr"
 )
 
 // portsEnvVar tells a worker the ports from holdRealPorts.

@@ -23,6 +23,6 @@
 // comment: it connects through the lab, holds no lock while it waits, and leaves no goroutine behind. [lab.Lab.Adopt]
 // prepares a go-redis client for that. [Sweep] and [Explore] choose the faults themselves.
 //
-// The manual is lab/TESTS.md. Commands and scenarios are in lab/REFERENCE.md, and settings such as zones, host names
-// and an orchestrator in lab/DEPLOYMENTS.md.
+// The manual is lab/docs/TESTS.md. Commands and scenarios are in lab/docs/REFERENCE.md, and settings such as zones, host names
+// and an orchestrator in lab/docs/DEPLOYMENTS.md.
 package inproc

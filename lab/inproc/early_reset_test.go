@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"redislab/lab"
-	"redislab/lab/internal/testkit"
+	"redislab/lab/internal/tests/testkit"
 )
 
 func TestResetOfAnIdleConnectionIsASoftenedFault(t *testing.T) {

@@ -6,8 +6,8 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
-	"redislab/lab/internal/testkit"
-	"redislab/node/testset"
+	"redislab/lab/internal/tests/testkit"
+	"redislab/node/testkit/testset"
 )
 
 func TestEndlessScriptBecomesBusyInSimulatedTime(t *testing.T) {

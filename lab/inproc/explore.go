@@ -14,15 +14,15 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/base/seal"
+	"redislab/lab/base/secret"
+	"redislab/lab/base/textfile"
 	"redislab/lab/explore"
-	"redislab/lab/internal/caller"
-	"redislab/lab/internal/seal"
-	"redislab/lab/internal/simtime"
+	"redislab/lab/internal/runtime/caller"
+	"redislab/lab/internal/runtime/simtime"
 	"redislab/lab/say"
-	"redislab/lab/secret"
-	"redislab/lab/textfile"
 	"redislab/lab/verdict"
-	"redislab/node/files"
+	"redislab/node/base/files"
 )
 
 // Explore searches for faults that a program doesn't survive. It runs body once for each schedule of faults, as [Simulate] does, while nodes die and
@@ -43,7 +43,7 @@ import (
 // Use your service's own client. Most of the lab's ready-made clients don't retry, and so hide writes that run twice.
 //
 // body runs in other processes of the test's program. They run the test up to this call, and nothing of it afterwards. What body does to variables is not
-// seen here. Schedules that stop simulated time are played again with [explore.InProcessTime]. The manual is lab/EXPLORE.md.
+// seen here. Schedules that stop simulated time are played again with [explore.InProcessTime]. The manual is lab/docs/EXPLORE.md.
 func Explore(t *testing.T, topology lab.Topology, body func(t *testing.T, l *lab.Lab), opts ...explore.Option) {
 	t.Helper()
 	r := Search(t, topology, body, opts...)

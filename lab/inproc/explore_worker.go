@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"redislab/lab"
-	"redislab/lab/clock"
+	"redislab/lab/backend/netfault"
+	"redislab/lab/base/clock"
 	"redislab/lab/explore"
-	"redislab/lab/internal/adopt"
-	"redislab/lab/internal/simtime"
-	"redislab/lab/netfault"
+	"redislab/lab/internal/clients/adopt"
+	"redislab/lab/internal/runtime/simtime"
 	"redislab/lab/view"
 	"redislab/node"
 )

@@ -23,9 +23,9 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
-	"redislab/lab/internal/testkit"
+	"redislab/lab/internal/tests/testkit"
 	"redislab/lab/view"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // storyOf returns what the lab logs when a simulated test fails.

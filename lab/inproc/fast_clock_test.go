@@ -13,7 +13,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // failover is what became of a lab whose master was killed.

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"redislab/lab/backend"
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
 	"redislab/node"
 )
 

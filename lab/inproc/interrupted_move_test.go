@@ -13,7 +13,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/inproc"
 	"redislab/lab/view"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // interruptedMove moves six slots with two keys each from node-2 to node-1, three at a time, and breaks nodes during the second batch.

@@ -14,7 +14,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // outsideListener listens on this machine, outside of the lab.

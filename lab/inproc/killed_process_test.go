@@ -4,10 +4,10 @@ import (
 	"testing"
 
 	"redislab/lab"
+	"redislab/lab/backend/conformance"
 	"redislab/lab/inproc"
-	"redislab/lab/labtest"
 )
 
 func TestKilled(t *testing.T) {
-	labtest.Killed(t, func(testing.TB) lab.Backend { return inproc.New() })
+	conformance.Killed(t, func(testing.TB) lab.Backend { return inproc.New() })
 }

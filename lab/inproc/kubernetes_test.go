@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"redislab/lab"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // threePods is a server and a sentinel in each of three pods, after the settings of a first line.

@@ -7,7 +7,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 func TestBusLinksNeedNoGoroutines(t *testing.T) {

@@ -11,9 +11,9 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab"
+	"redislab/lab/base/lists"
 	"redislab/lab/inproc"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/testkit"
+	"redislab/lab/internal/tests/testkit"
 )
 
 // borrower is a test that may fail without failing the real one.

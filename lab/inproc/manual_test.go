@@ -15,7 +15,7 @@ import (
 	"redislab/lab/inproc"
 )
 
-// The functions of this file are the examples in lab/TESTS.md and lab/EXPLORE.md.
+// The functions of this file are the examples in lab/docs/TESTS.md and lab/docs/EXPLORE.md.
 // go test ./lab -run TestManual -rewrite copies them there.
 
 // shop stands for a service under test.

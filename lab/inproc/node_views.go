@@ -6,8 +6,8 @@ import (
 	"strconv"
 
 	"redislab/lab/view"
-	"redislab/node/cluster"
-	"redislab/node/sentinel"
+	"redislab/node/machine/cluster"
+	"redislab/node/machine/sentinel"
 )
 
 // SentinelView implements backend.SentinelInstance.

@@ -16,7 +16,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
-	"redislab/lab/internal/testkit"
+	"redislab/lab/internal/tests/testkit"
 )
 
 type clientDialer = func(ctx context.Context, network, addr string) (net.Conn, error)

@@ -14,7 +14,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/check"
 	"redislab/lab/inproc"
-	"redislab/lab/internal/testkit"
+	"redislab/lab/internal/tests/testkit"
 )
 
 // Whichever sentinel the client has chosen, one round loses it together with the master.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"redislab/node/check"
+	"redislab/node/client/check"
 )
 
 // DataSet returns the size that the node stands for, see [lab.Node.SetDataSet].

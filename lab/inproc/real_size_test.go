@@ -14,8 +14,8 @@ import (
 	"redislab/lab"
 	"redislab/lab/inproc"
 	"redislab/lab/proc"
-	"redislab/node/event"
-	"redislab/node/testset"
+	"redislab/node/redis/event"
+	"redislab/node/testkit/testset"
 )
 
 func runOnRealRedis(t testing.TB, topology lab.Topology) *lab.Lab {

@@ -14,7 +14,7 @@ import (
 	"redislab/lab/inproc"
 	"redislab/lab/verdict"
 	"redislab/node"
-	"redislab/node/host"
+	"redislab/node/io/host"
 )
 
 // Real servers wrote the files in testdata/rewritten after a failover, with CONFIG REWRITE, ACL SAVE,

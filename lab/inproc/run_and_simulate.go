@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"redislab/lab"
-	"redislab/lab/internal/simtime"
+	"redislab/lab/internal/runtime/simtime"
 )
 
 // Run starts a topology for a test on loopback TCP, and closes it when the test ends. It returns when every node accepts

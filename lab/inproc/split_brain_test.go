@@ -10,7 +10,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // The load counts a write as lost only if it is gone in the end, and does so while the network is still split.

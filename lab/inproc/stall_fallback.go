@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"redislab/lab/explore"
-	"redislab/lab/internal/simtime"
+	"redislab/lab/internal/runtime/simtime"
 )
 
 // Stalls are frequent from the third one on, if more than one job in twenty stalls.

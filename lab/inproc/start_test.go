@@ -8,17 +8,17 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend/conformance"
 	"redislab/lab/inproc"
-	"redislab/lab/labtest"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
-// BenchmarkStart and TestSimulatedStarts measure the start times in lab/MEASUREMENTS.md:
+// BenchmarkStart and TestSimulatedStarts measure the start times in lab/docs/MEASUREMENTS.md:
 //
 //	REDISLAB_TESTS=all go test ./lab/inproc ./lab/proc -run - -bench Start -benchtime 100x
 //	REDISLAB_STARTS=100 go test ./lab/inproc -run TestSimulatedStarts -v
 func BenchmarkStart(b *testing.B) {
-	labtest.BenchmarkStart(b, func() lab.Backend { return inproc.New() })
+	conformance.BenchmarkStart(b, func() lab.Backend { return inproc.New() })
 }
 
 // A benchmark cannot simulate time, so this measures a whole test that does nothing.
@@ -28,14 +28,14 @@ func TestSimulatedStarts(t *testing.T) {
 		testset.Release.Only(t)
 		n = 3
 	}
-	for _, topology := range labtest.StartedTopologies() {
+	for _, topology := range conformance.StartedTopologies() {
 		var took []time.Duration
 		for range n {
 			began := time.Now()
 			inproc.Simulate(t, topology, func(*testing.T, *lab.Lab) {})
 			took = append(took, time.Since(began))
 		}
-		median, high := labtest.Percentiles(took)
+		median, high := conformance.Percentiles(took)
 		t.Logf("%-12s %6.1f ms median %6.1f ms 95th percentile", topology.Name, median, high)
 	}
 }

@@ -15,7 +15,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
-	"redislab/lab/internal/testkit"
+	"redislab/lab/internal/tests/testkit"
 )
 
 // strictCase is a test's body. It calls here on the line that the failure must name.

@@ -22,7 +22,7 @@ import (
 //	}, sweep.WithExpiryAndCancel())
 //
 // The test fails at the first case that fails or can't be judged. It must not be parallel, unless the option
-// sweep.InRealTime chooses another backend. The manual is lab/SWEEP.md.
+// sweep.InRealTime chooses another backend. The manual is lab/docs/SWEEP.md.
 func Sweep(t *testing.T, topology lab.Topology, body sweep.Body, opts ...sweep.Option) sweep.Report {
 	t.Helper()
 	newBackend := func() backend.Backend {

@@ -15,7 +15,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
-	"redislab/lab/internal/testkit"
+	"redislab/lab/internal/tests/testkit"
 )
 
 // fakeTest stands in for a test that may fail without failing the real one.

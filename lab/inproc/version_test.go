@@ -7,7 +7,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // checkVersion checks that the lab and the node itself name the same version.

@@ -13,9 +13,9 @@ import (
 	"cmp"
 	"time"
 
-	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
-	"redislab/node/cluster/bus"
+	"redislab/lab/view/rule"
+	"redislab/node/redis/bus"
 )
 
 // Kind says what a message is for. A reply has the kind of its request, unless it is a Receipt.

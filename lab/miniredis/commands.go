@@ -7,11 +7,11 @@ import (
 	"sync"
 
 	"redislab/node"
-	"redislab/node/command"
-	"redislab/node/data"
+	"redislab/node/engine/command"
+	"redislab/node/engine/data"
+	"redislab/node/engine/store"
+	"redislab/node/redis/slot"
 	"redislab/node/resp"
-	"redislab/node/slot"
-	"redislab/node/store"
 )
 
 // sharedCommands returns the node's commands, with the habits of miniredis that tests rely on.

@@ -11,7 +11,7 @@ import (
 
 	"redislab/lab/say"
 	"redislab/node"
-	"redislab/node/command"
+	"redislab/node/engine/command"
 	"redislab/node/resp"
 )
 

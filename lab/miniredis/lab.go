@@ -11,8 +11,8 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/backend"
-	"redislab/lab/clock"
-	"redislab/lab/netfault"
+	"redislab/lab/backend/netfault"
+	"redislab/lab/base/clock"
 	"redislab/lab/say"
 	"redislab/node"
 )

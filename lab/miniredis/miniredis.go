@@ -19,9 +19,9 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"redislab/lab/clock"
+	"redislab/lab/backend/netfault"
+	"redislab/lab/base/clock"
 	"redislab/lab/miniredis/server"
-	"redislab/lab/netfault"
 	"redislab/lab/say"
 	"redislab/node"
 )

@@ -9,7 +9,7 @@ import (
 	"sync"
 
 	"redislab/node"
-	"redislab/node/glob"
+	"redislab/node/redis/glob"
 	"redislab/node/resp"
 )
 

@@ -12,8 +12,8 @@ import (
 	"redislab/lab/backend"
 	"redislab/lab/proc"
 	"redislab/lab/view"
-	"redislab/node/recording"
-	"redislab/node/version"
+	"redislab/node/redis/version"
+	"redislab/node/testkit/recording"
 )
 
 // Slots go to another master and back, and at last a master gives away all that it has.

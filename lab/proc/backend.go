@@ -15,13 +15,13 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/backend"
-	"redislab/lab/clock"
-	"redislab/lab/netfault"
-	"redislab/lab/netfault/rule"
+	"redislab/lab/backend/netfault"
+	"redislab/lab/base/clock"
 	"redislab/lab/say"
 	"redislab/lab/view"
-	"redislab/node/product"
-	"redislab/node/version"
+	"redislab/lab/view/rule"
+	"redislab/node/base/product"
+	"redislab/node/redis/version"
 )
 
 // Backend runs each node as a program of its own.

@@ -12,13 +12,13 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/backend"
-	"redislab/lab/labtest"
+	"redislab/lab/backend/conformance"
 	"redislab/lab/proc"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 func TestMain(m *testing.M) {
-	if err := labtest.SideBySide(); err != nil {
+	if err := conformance.SideBySide(); err != nil {
 		panic(err)
 	}
 	goleak.VerifyTestMain(testset.AwaitingProbes{M: m})
@@ -34,7 +34,7 @@ func realBackend(t testing.TB) backend.Backend {
 }
 
 func TestConformanceOfRealRedis(t *testing.T) {
-	labtest.Run(t, labtest.Subject{New: realBackend})
+	conformance.Run(t, conformance.Subject{New: realBackend})
 }
 
 // nodeProgramEnvVar is the environment variable with the path of the lab's own node program, for a test that runs itself in another process.
@@ -60,7 +60,7 @@ func TestConformanceOfOurNode(t *testing.T) {
 		testset.Release.Only(t)
 	}
 	program := buildNode(t)
-	labtest.Run(t, labtest.Subject{Sample: true, New: func(t testing.TB) backend.Backend {
+	conformance.Run(t, conformance.Subject{Sample: true, New: func(t testing.TB) backend.Backend {
 		b, err := proc.NodeAt(program)
 		if err != nil {
 			t.Fatal(err)
@@ -71,13 +71,13 @@ func TestConformanceOfOurNode(t *testing.T) {
 
 func TestKilledWithRealRedis(t *testing.T) {
 	realBackend(t) // or the test is skipped
-	labtest.Killed(t, realBackend)
+	conformance.Killed(t, realBackend)
 }
 
 func TestKilledWithOurNode(t *testing.T) {
 	program := buildNode(t)
 	t.Setenv(nodeProgramEnvVar, program)
-	labtest.Killed(t, func(t testing.TB) backend.Backend {
+	conformance.Killed(t, func(t testing.TB) backend.Backend {
 		b, err := proc.NodeAt(program)
 		if err != nil {
 			t.Fatal(err)
@@ -167,5 +167,5 @@ func isProcessRunning(pid string) bool {
 }
 
 func BenchmarkStart(b *testing.B) {
-	labtest.BenchmarkStart(b, func() backend.Backend { return realBackend(b) })
+	conformance.BenchmarkStart(b, func() backend.Backend { return realBackend(b) })
 }

@@ -18,6 +18,6 @@
 //
 // Programs can also run somewhere else: [On] takes a [Machine] that starts them. Package docker provides one.
 //
-// The manual has the limits of real servers (lab/REFERENCE.md#real-servers), and says where a test can see the proxy
-// (lab/REFERENCE.md#child-processes-and-the-labs-proxy).
+// The manual has the limits of real servers (lab/docs/REFERENCE.md#real-servers), and says where a test can see the proxy
+// (lab/docs/REFERENCE.md#child-processes-and-the-labs-proxy).
 package proc

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"redislab/lab/say"
-	"redislab/node/product"
-	"redislab/node/version"
+	"redislab/node/base/product"
+	"redislab/node/redis/version"
 )
 
 // ServerVariable is the environment variable with the real server's program: a path, or a name on PATH.

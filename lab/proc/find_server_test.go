@@ -10,8 +10,8 @@ import (
 	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/proc"
-	"redislab/node/product"
-	"redislab/node/version"
+	"redislab/node/base/product"
+	"redislab/node/redis/version"
 )
 
 // fakeProgram writes a program that prints a line, and returns its path.

@@ -8,11 +8,11 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/backend"
-	"redislab/lab/labtest"
+	"redislab/lab/backend/conformance"
 	"redislab/lab/proc"
 	"redislab/lab/view"
-	"redislab/node/recording"
-	"redislab/node/version"
+	"redislab/node/redis/version"
+	"redislab/node/testkit/recording"
 )
 
 // backendOf returns a backend of the real server of a version, and skips the test if there is none.
@@ -29,7 +29,7 @@ func TestConformanceOfLaterServers(t *testing.T) {
 	for _, v := range []version.Version{version.Redis74, version.Redis88, version.Valkey80, version.Valkey91} {
 		t.Run(v.String(), func(t *testing.T) {
 			recording.RequireServerOf(t, v)
-			labtest.Run(t, labtest.Subject{New: func(t testing.TB) backend.Backend { return backendOf(t, v) }})
+			conformance.Run(t, conformance.Subject{New: func(t testing.TB) backend.Backend { return backendOf(t, v) }})
 		})
 	}
 }

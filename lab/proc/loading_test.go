@@ -9,7 +9,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab"
-	"redislab/lab/internal/testkit"
+	"redislab/lab/internal/tests/testkit"
 )
 
 func TestClientsSeeARestartedServerLoad(t *testing.T) {

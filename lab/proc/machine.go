@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 
 	"redislab/lab/backend"
-	"redislab/lab/netfault"
+	"redislab/lab/backend/netfault"
 	"redislab/lab/view"
 )
 

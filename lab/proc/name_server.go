@@ -15,7 +15,7 @@ import (
 
 // NameServerIP is where the backend answers for the lab's host names, if /etc/resolv.conf names this server and no
 // other. Processes ask the system's resolver, so give the lab a network and a resolv.conf of its own, as
-// lab/DEPLOYMENTS.md#host-names shows.
+// lab/docs/DEPLOYMENTS.md#host-names shows.
 const NameServerIP = "127.0.0.153"
 
 // systemAsksLab reports whether the system's resolver asks the lab and nobody else.

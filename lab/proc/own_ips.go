@@ -5,7 +5,7 @@ import (
 	"strconv"
 
 	"redislab/lab/backend"
-	"redislab/lab/netfault"
+	"redislab/lab/backend/netfault"
 )
 
 // PlaceAt implements backend.IPChanger. A process with an IP of its own listens and dials there, so that it and its peers find out its

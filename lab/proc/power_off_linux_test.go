@@ -10,8 +10,8 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/proc"
-	"redislab/node/recording"
-	"redislab/node/version"
+	"redislab/node/redis/version"
+	"redislab/node/testkit/recording"
 )
 
 func TestPowerOffOfRealServer(t *testing.T) {

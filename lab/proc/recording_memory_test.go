@@ -10,7 +10,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/message"
 	"redislab/lab/proc"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // The servers are processes, so this process's heap has little but the recording.

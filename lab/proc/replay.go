@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"redislab/lab"
-	"redislab/lab/textfile"
+	"redislab/lab/base/textfile"
 )
 
 // Replay runs body on a real server, in real time, beside the scenario in a file. It confirms what inproc.Explore has found, with the

@@ -4,7 +4,7 @@ import (
 	"runtime"
 	"sync"
 
-	"redislab/lab/netfault"
+	"redislab/lab/backend/netfault"
 )
 
 // spawner starts all processes from one thread, which it keeps from the first process until close. On Linux, Pdeathsig kills a child when

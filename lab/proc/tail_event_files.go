@@ -12,7 +12,7 @@ import (
 
 	"redislab/lab/backend"
 	"redislab/lab/view"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // pollInterval is how often the nodes' files are read.

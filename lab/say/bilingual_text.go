@@ -10,7 +10,7 @@ import (
 	"fmt"
 	"strings"
 
-	"redislab/node/bilingual"
+	"redislab/node/base/bilingual"
 )
 
 // Lang names a language.

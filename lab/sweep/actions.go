@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"redislab/lab"
-	"redislab/lab/internal/story"
-	"redislab/lab/internal/tap"
+	"redislab/lab/internal/clients/story"
+	"redislab/lab/internal/clients/tap"
 	"redislab/node/resp"
 )
 

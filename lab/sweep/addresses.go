@@ -12,10 +12,10 @@ import (
 	"sync/atomic"
 
 	"redislab/lab"
-	"redislab/lab/internal/gateway"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/simtime"
-	"redislab/lab/netfault"
+	"redislab/lab/backend/netfault"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/clients/gateway"
+	"redislab/lab/internal/runtime/simtime"
 	"redislab/lab/view"
 )
 

@@ -12,11 +12,11 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab"
+	"redislab/lab/base/lists"
 	"redislab/lab/inproc"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/testkit"
+	"redislab/lab/internal/tests/testkit"
 	"redislab/lab/sweep"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // operation is a piece of client code, and what must hold after it. Its keys begin as {k}n = 100 and {k}jobs = [a].

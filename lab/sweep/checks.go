@@ -4,8 +4,8 @@ import (
 	"sync"
 	"time"
 
-	"redislab/lab/internal/tap"
-	"redislab/lab/internal/traffic"
+	"redislab/lab/internal/clients/tap"
+	"redislab/lab/internal/clients/traffic"
 )
 
 // checks follows the swept client from the end of Case.Run to the end of the body. A check that reads through a dead

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"redislab/lab/internal/tap"
+	"redislab/lab/internal/clients/tap"
 )
 
 // client stands for the process that runs the operation: its context, and all connections from its dialers.

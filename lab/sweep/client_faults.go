@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"redislab/lab"
-	"redislab/lab/internal/tap"
+	"redislab/lab/internal/clients/tap"
 	"redislab/lab/view"
 )
 

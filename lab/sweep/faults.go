@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/traffic"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/clients/traffic"
 	"redislab/lab/say"
 )
 

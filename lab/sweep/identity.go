@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"redislab/lab/internal/traffic"
+	"redislab/lab/internal/clients/traffic"
 	"redislab/lab/view"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
-	"redislab/lab/internal/testkit"
+	"redislab/lab/internal/tests/testkit"
 	"redislab/lab/sweep"
 )
 

@@ -6,10 +6,10 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/simtime"
-	"redislab/lab/internal/tap"
-	"redislab/lab/internal/traffic"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/clients/tap"
+	"redislab/lab/internal/clients/traffic"
+	"redislab/lab/internal/runtime/simtime"
 	"redislab/node/resp"
 )
 

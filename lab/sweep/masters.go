@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"redislab/lab"
-	"redislab/lab/internal/lists"
-	"redislab/lab/netfault/rule"
+	"redislab/lab/base/lists"
 	"redislab/lab/say"
 	"redislab/lab/view"
+	"redislab/lab/view/rule"
 )
 
 // master is the master of the node that gets a command.

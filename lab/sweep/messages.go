@@ -5,9 +5,9 @@ import (
 	"sync"
 	"time"
 
-	"redislab/lab/internal/story"
-	"redislab/lab/internal/tap"
-	"redislab/lab/internal/traffic"
+	"redislab/lab/internal/clients/story"
+	"redislab/lab/internal/clients/tap"
+	"redislab/lab/internal/clients/traffic"
 )
 
 // messageCommand stands for the command in a point that is a message for a subscriber.

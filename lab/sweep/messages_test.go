@@ -11,9 +11,9 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
-	"redislab/lab/internal/testkit"
+	"redislab/lab/internal/tests/testkit"
 	"redislab/lab/sweep"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // subscriber describes a service that keeps a price in memory, and reads it again at each message.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/traffic"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/clients/traffic"
 )
 
 // mistakePattern matches the errors about a command or a script that can't work. It doesn't match those that a script

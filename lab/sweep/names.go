@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"strings"
 
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
 )
 
 // anyNode stands in a case's name for a node that changes from run to run.

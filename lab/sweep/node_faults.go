@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"redislab/lab"
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
 	"redislab/lab/say"
 	"redislab/lab/view"
-	"redislab/node/clusteradmin"
+	"redislab/node/client/clusteradmin"
 )
 
 // do runs a command on a connection that no fault affects.

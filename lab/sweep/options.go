@@ -8,7 +8,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/backend"
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
 )
 
 // Option adjusts a sweep.

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/lab/internal/story"
-	"redislab/lab/internal/tap"
-	"redislab/lab/internal/traffic"
+	"redislab/lab/internal/clients/story"
+	"redislab/lab/internal/clients/tap"
+	"redislab/lab/internal/clients/traffic"
 )
 
 // point is a command of the operation at which a fault can strike.

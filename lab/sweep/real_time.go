@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"redislab/lab"
-	"redislab/lab/internal/topology"
+	"redislab/lab/internal/nodes/topology"
 )
 
 func startInRealTime(t *testing.T, nodes lab.Topology, s settings) *lab.Lab {

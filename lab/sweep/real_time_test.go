@@ -18,10 +18,10 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
-	"redislab/lab/internal/testkit"
+	"redislab/lab/internal/tests/testkit"
 	"redislab/lab/proc"
 	"redislab/lab/sweep"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 func onRealRedis(t testing.TB) sweep.Option {

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"redislab/lab"
-	"redislab/lab/internal/adopt"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/simtime"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/clients/adopt"
+	"redislab/lab/internal/runtime/simtime"
 )
 
 // miss is the reason why a case doesn't count. A fault returns it as an error.

@@ -9,9 +9,9 @@ import (
 	"sync"
 	"time"
 
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/simtime"
-	"redislab/lab/internal/traffic"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/clients/traffic"
+	"redislab/lab/internal/runtime/simtime"
 )
 
 // Rival sets what a second client does. Call it before [Case.Run]. The rival runs exactly once in each case: at the

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"redislab/lab"
-	"redislab/lab/internal/adminconn"
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/nodes/adminconn"
 )
 
 // loadedPrefix begins the names of the cases in which the nodes have the operation's scripts from the start.

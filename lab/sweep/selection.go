@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
 )
 
 // selection has examples of the sub-tests that go test -run asks for, one for each alternative in its pattern. Package

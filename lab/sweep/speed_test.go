@@ -14,8 +14,8 @@ import (
 	"redislab/lab"
 	"redislab/lab/explore"
 	"redislab/lab/inproc"
-	"redislab/lab/internal/caller"
-	"redislab/lab/internal/testkit"
+	"redislab/lab/internal/runtime/caller"
+	"redislab/lab/internal/tests/testkit"
 	"redislab/lab/proc"
 	"redislab/lab/sweep"
 )

@@ -10,7 +10,7 @@
 //		}
 //	}, sweep.WithExpiryAndCancel())
 //
-// The manual is lab/SWEEP.md.
+// The manual is lab/docs/SWEEP.md.
 package sweep
 
 import (
@@ -21,10 +21,10 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/backend"
-	"redislab/lab/internal/caller"
-	"redislab/lab/internal/decoy"
-	"redislab/lab/internal/idle"
-	"redislab/lab/internal/simtime"
+	"redislab/lab/internal/clients/idle"
+	"redislab/lab/internal/runtime/caller"
+	"redislab/lab/internal/runtime/simtime"
+	"redislab/lab/internal/sockets/decoy"
 	"redislab/lab/say"
 )
 

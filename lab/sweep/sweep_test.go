@@ -17,9 +17,9 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
-	"redislab/lab/internal/testkit"
+	"redislab/lab/internal/tests/testkit"
 	"redislab/lab/sweep"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 func TestMain(m *testing.M) {

@@ -8,10 +8,10 @@ import (
 	"sync"
 	"time"
 
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/simtime"
-	"redislab/lab/internal/tap"
-	"redislab/lab/internal/traffic"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/clients/tap"
+	"redislab/lab/internal/clients/traffic"
+	"redislab/lab/internal/runtime/simtime"
 	"redislab/lab/say"
 	"redislab/node/resp"
 )

@@ -12,10 +12,10 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
-	"redislab/lab/internal/caller"
-	"redislab/lab/internal/testkit"
+	"redislab/lab/internal/runtime/caller"
+	"redislab/lab/internal/tests/testkit"
 	"redislab/lab/sweep"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 const childEnvVar = "TEST_IS_CHILD"

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"redislab/lab"
-	"redislab/lab/internal/idle"
-	"redislab/lab/internal/tap"
+	"redislab/lab/internal/clients/idle"
+	"redislab/lab/internal/clients/tap"
 	"redislab/lab/view"
 )
 

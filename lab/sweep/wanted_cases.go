@@ -8,8 +8,8 @@ import (
 	"sync"
 	"testing"
 
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/simtime"
+	"redislab/lab/base/lists"
+	"redislab/lab/internal/runtime/simtime"
 )
 
 // wantedCases compares what go test -run asks for with what all sweeps of one test have, also in its sub-tests.

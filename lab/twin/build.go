@@ -10,10 +10,10 @@ import (
 	"strings"
 
 	"redislab/lab"
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence"
-	"redislab/lab/internal/deploy"
-	"redislab/lab/internal/lists"
 	"redislab/lab/say"
+	"redislab/lab/twin/internal/deploy"
 	"redislab/lab/view"
 )
 

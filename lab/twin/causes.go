@@ -7,11 +7,11 @@ import (
 	"strings"
 	"time"
 
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence"
-	"redislab/lab/internal/deploy"
-	"redislab/lab/internal/kinds"
-	"redislab/lab/internal/lists"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
+	"redislab/lab/twin/internal/deploy"
 )
 
 // causes returns the findings that say most about a bad outcome. That the failed nodes are down is no news.

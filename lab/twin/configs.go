@@ -11,16 +11,16 @@ import (
 	"strings"
 
 	"redislab/lab/backend"
+	"redislab/lab/base/lineends"
+	"redislab/lab/base/lists"
+	"redislab/lab/base/textfile"
 	"redislab/lab/evidence"
-	"redislab/lab/internal/carry"
-	"redislab/lab/internal/configcheck"
-	"redislab/lab/internal/deploy"
-	"redislab/lab/internal/lineends"
-	"redislab/lab/internal/lists"
+	"redislab/lab/evidence/carry"
+	"redislab/lab/evidence/configcheck"
 	"redislab/lab/say"
-	"redislab/lab/textfile"
+	"redislab/lab/twin/internal/deploy"
 	"redislab/lab/view"
-	"redislab/node/config/confline"
+	"redislab/node/redis/confline"
 )
 
 // config is the configuration of a node. It has the real passwords, so no report may quote it.

@@ -12,7 +12,7 @@ import (
 
 	"redislab/lab/twin"
 	"redislab/lab/verdict"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // load writes files into a folder, and returns their twin.

@@ -10,7 +10,7 @@ import (
 
 	"redislab/lab/twin"
 	"redislab/lab/verdict"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 func TestDeployedTwins(t *testing.T) {

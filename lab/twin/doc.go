@@ -10,5 +10,5 @@
 // Anything that package evidence reads can be input, and so can Compose files and Helm values. The package ignores the
 // environment. It opens only the input, its base or override file, and what a named file refers to within its folder.
 //
-// The manual is lab/WHATIF.md. It has the rules for each kind of input, the failures, the JSON and the limits.
+// The manual is lab/docs/WHATIF.md. It has the rules for each kind of input, the failures, the JSON and the limits.
 package twin

@@ -10,10 +10,10 @@ import (
 	"slices"
 	"strings"
 
+	"redislab/lab/base/bytesize"
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence"
-	"redislab/lab/internal/bytesize"
-	"redislab/lab/internal/carry"
-	"redislab/lab/internal/lists"
+	"redislab/lab/evidence/carry"
 )
 
 // doubt records something in the input that the twin lacks, and that could change a verdict.

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"redislab/lab/internal/seal"
+	"redislab/lab/base/seal"
 )
 
 func TestClearDirLosesNoEdit(t *testing.T) {

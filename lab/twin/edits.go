@@ -6,11 +6,11 @@ import (
 	"maps"
 	"slices"
 
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence"
-	"redislab/lab/internal/carry"
-	"redislab/lab/internal/deploy"
-	"redislab/lab/internal/lists"
+	"redislab/lab/evidence/carry"
 	"redislab/lab/say"
+	"redislab/lab/twin/internal/deploy"
 )
 
 // edited is a twin of changed deployment files, and the steps that lead there. Without steps, the files can't express the change.

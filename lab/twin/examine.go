@@ -12,8 +12,8 @@ import (
 	"strings"
 
 	"redislab/lab"
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence"
-	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 	"redislab/lab/verdict"
 )

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence"
-	"redislab/lab/internal/fault"
-	"redislab/lab/internal/lists"
+	"redislab/lab/internal/faults/fault"
 	"redislab/lab/verdict"
 )
 

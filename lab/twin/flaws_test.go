@@ -9,7 +9,7 @@ import (
 
 	"redislab/lab/twin"
 	"redislab/lab/verdict"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // pair describes a master with one replica and three sentinels, each on a host of its own.

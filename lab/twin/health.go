@@ -3,9 +3,9 @@ package twin
 import (
 	"slices"
 
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence"
-	"redislab/lab/internal/kinds"
-	"redislab/lab/internal/lists"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 	"redislab/lab/verdict"
 )

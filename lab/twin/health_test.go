@@ -7,7 +7,7 @@ import (
 
 	"redislab/lab/twin"
 	"redislab/lab/verdict"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 func TestRepliesThatExplainDoesNotPassNeverPass(t *testing.T) {

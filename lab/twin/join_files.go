@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence"
-	"redislab/lab/internal/lists"
 	"redislab/lab/view"
 )
 

@@ -9,12 +9,12 @@ import (
 	"strings"
 
 	"redislab/lab/backend"
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence"
-	"redislab/lab/internal/carry"
-	"redislab/lab/internal/deploy"
-	"redislab/lab/internal/kinds"
-	"redislab/lab/internal/lists"
+	"redislab/lab/evidence/carry"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
+	"redislab/lab/twin/internal/deploy"
 	"redislab/lab/view"
 )
 

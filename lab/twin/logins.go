@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
 )
 
 // loginSettings decide who may log in where.

@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"redislab/lab/twin"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 var evidenceSeeds = flag.Int("evidence-seeds", testset.SampleSize(4, 12),

@@ -15,10 +15,10 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/backend"
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence"
-	"redislab/lab/internal/carry"
-	"redislab/lab/internal/kinds"
-	"redislab/lab/internal/lists"
+	"redislab/lab/evidence/carry"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 )
 

@@ -4,10 +4,10 @@ import (
 	"slices"
 	"strings"
 
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence"
-	"redislab/lab/internal/deploy"
-	"redislab/lab/internal/lists"
 	"redislab/lab/say"
+	"redislab/lab/twin/internal/deploy"
 	"redislab/lab/verdict"
 )
 

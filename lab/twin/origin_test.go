@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"redislab/lab/internal/deploy"
+	"redislab/lab/twin/internal/deploy"
 	"redislab/lab/verdict"
 	"redislab/lab/view"
 )

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"unicode"
 
+	"redislab/lab/base/textfile"
 	"redislab/lab/say"
-	"redislab/lab/textfile"
 )
 
 // place puts the nodes on their hosts, and the hosts into their zones.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence"
-	"redislab/lab/internal/lists"
 	"redislab/lab/verdict"
 )
 

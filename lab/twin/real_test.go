@@ -8,7 +8,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/proc"
 	"redislab/lab/twin"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // In each deployment, the host of the first master fails in each way, in the twin and on real servers.

@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"redislab/lab/backend"
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence"
-	"redislab/lab/internal/deploy"
-	"redislab/lab/internal/lists"
 	"redislab/lab/say"
+	"redislab/lab/twin/internal/deploy"
 	"redislab/lab/view"
 )
 

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"redislab/lab/backend"
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence"
-	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 	"redislab/lab/verdict"
 )

@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 	"regexp"
 
-	"redislab/lab/output"
-	"redislab/node/files"
+	"redislab/lab/base/output"
+	"redislab/node/base/files"
 )
 
 const (

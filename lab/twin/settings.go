@@ -9,13 +9,13 @@ import (
 	"time"
 
 	"redislab/lab/backend"
+	"redislab/lab/base/bytesize"
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence"
-	"redislab/lab/internal/bytesize"
-	"redislab/lab/internal/carry"
-	"redislab/lab/internal/configcheck"
-	"redislab/lab/internal/lists"
+	"redislab/lab/evidence/carry"
+	"redislab/lab/evidence/configcheck"
 	"redislab/lab/say"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // The settings that the code refers to.

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/lab/internal/bytesize"
-	"redislab/lab/internal/carry"
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/bytesize"
+	"redislab/lab/base/lists"
+	"redislab/lab/evidence/carry"
 	"redislab/lab/view"
 )
 

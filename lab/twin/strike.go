@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
 	"redislab/lab/view"
 )
 

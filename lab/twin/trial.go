@@ -12,13 +12,13 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/backend"
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence"
-	"redislab/lab/internal/configcheck"
-	"redislab/lab/internal/lists"
+	"redislab/lab/evidence/configcheck"
 	"redislab/lab/say"
 	"redislab/lab/view"
+	"redislab/node/redis/slot"
 	"redislab/node/resp"
-	"redislab/node/slot"
 )
 
 // trial is one run of a twin. Without a Kind, it only observes the twin before any failure.

@@ -20,7 +20,7 @@ import (
 	"redislab/lab/inproc"
 	"redislab/lab/twin"
 	"redislab/lab/view"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 type files map[string]string

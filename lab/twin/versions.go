@@ -3,9 +3,9 @@ package twin
 import (
 	"slices"
 
-	"redislab/lab/internal/carry"
-	"redislab/lab/internal/configcheck"
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
+	"redislab/lab/evidence/carry"
+	"redislab/lab/evidence/configcheck"
 )
 
 // releaseOf returns the product and release of a node's original. They are zero if the input doesn't show them.

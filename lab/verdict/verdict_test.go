@@ -3,7 +3,7 @@ package verdict_test
 import (
 	"testing"
 
-	"redislab/lab/internal/testkit"
+	"redislab/lab/internal/tests/testkit"
 	"redislab/lab/verdict"
 )
 

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // The stages that only elections in a cluster have. The others are the same as in Sentinel's failovers: fault, outage, try (the replica

@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // clusterEvents returns the events that lines like "1.2 node-3 cluster.pfail node=node-1 role=master" describe.

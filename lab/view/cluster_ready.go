@@ -5,8 +5,8 @@ import (
 	"maps"
 	"slices"
 
-	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
+	"redislab/lab/view/rule"
 )
 
 // clusterReadyPredicates returns the conditions for a cluster to be ready; none before its nodes have met.

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"redislab/lab/say"
-	"redislab/node/event"
-	"redislab/node/version"
-	"redislab/node/why"
+	"redislab/node/redis/event"
+	"redislab/node/redis/version"
+	"redislab/node/redis/why"
 )
 
 // RuleOldData is a rule that only elections in a cluster have. The others are the same as for Sentinel.

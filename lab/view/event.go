@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"redislab/lab/say"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // Event is something that happened in a lab. Events of one lab form one stream in causal order.
@@ -30,7 +30,7 @@ func NewEvent(at time.Time, node, kind string, text say.Text, fields map[string]
 // In returns Text in a language. What nodes and lessons report exists in one language only.
 func (e Event) In(l say.Lang) string { return say.Text{En: e.Text, Zh: e.chineseText}.In(l) }
 
-// The kinds of the lab's own events. Those of nodes are in package redislab/node/event. For real Redis, the lab reports what a LogReader
+// The kinds of the lab's own events. Those of nodes are in package redislab/node/redis/event. For real Redis, the lab reports what a LogReader
 // finds in its log. When a node considers a master down or up again, the lab adds the field condition: see [Condition].
 const (
 	EventStarted = "lab.started" // a node was launched; fields addr

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // logPattern is a log line of redis-server that reports an event. Without a kind, it only looks like one.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 func TestClusterLines(t *testing.T) {

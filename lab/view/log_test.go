@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // TestLogsOfRealServers reads one line of each form that real servers wrote during resyncs and failovers. The same things happened to all

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
-	"redislab/node/slot"
+	"redislab/lab/view/rule"
+	"redislab/node/redis/slot"
 )
 
 // Mastership says whose data counts for a key.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"redislab/lab/netfault/rule"
+	"redislab/lab/view/rule"
 )
 
 // Island is a group of nodes that can reach each other, but no node on any other island.

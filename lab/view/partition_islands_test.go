@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"redislab/lab/netfault/rule"
+	"redislab/lab/view/rule"
 )
 
 func TestIslands(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 var stagesBySentinelEvent = map[string]string{

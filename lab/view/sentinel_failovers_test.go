@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"redislab/node/why"
+	"redislab/node/redis/why"
 )
 
 // sentinelEvents returns the events that lines describe: "30.1 s1 +odown master m …" is an event of a sentinel, "0 master !lab.killed" one of the

@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"redislab/lab/say"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // Meaning explains an event of a sentinel.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
+	"redislab/lab/view/rule"
 )
 
 // CheckWatched returns an error if it is certain that no sentinel will ever replace the named master.

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"redislab/node/event"
+	"redislab/node/redis/event"
+	"redislab/node/redis/why"
 	"redislab/node/resp"
-	"redislab/node/why"
 )
 
 // ParseWatch parses the fields of one master in a reply to SENTINEL MASTERS.

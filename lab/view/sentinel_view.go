@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"redislab/node/why"
+	"redislab/node/redis/why"
 )
 
 // SentinelView is what a sentinel knows about masters, replicas and other sentinels. It may be wrong.
@@ -75,7 +75,7 @@ type SeenNode struct {
 // Reason is a rule that prevents a failover, with its details. String describes it in words.
 type Reason = why.Reason
 
-// The rules. Package redislab/node/why says when each one holds.
+// The rules. Package redislab/node/redis/why says when each one holds.
 const (
 	RuleTilt       = why.RuleTilt
 	RuleInProgress = why.RuleInProgress

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"redislab/lab/say"
-	"redislab/node/why"
+	"redislab/node/redis/why"
 )
 
 // failoverBlockers returns what prevents a failover, as far as a sentinel's replies show it. The rules are those of Redis's sentinel.c:

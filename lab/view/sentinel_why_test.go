@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"redislab/node/redis/why"
 	"redislab/node/resp"
-	"redislab/node/why"
 )
 
 // The limit is ten times down-after-milliseconds, plus the time that the master has been down. -1000 means that the link was never up.

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"redislab/node/slot"
+	"redislab/node/redis/slot"
 )
 
 // Slots is a range of hash slots, both ends included.

@@ -5,8 +5,8 @@ import (
 	"maps"
 	"slices"
 
-	"redislab/lab/netfault/rule"
-	"redislab/node/event"
+	"redislab/lab/view/rule"
+	"redislab/node/redis/event"
 )
 
 // Condition is what is true of a master. The lab knows it from the state of the node and the faults in force, whatever nodes believe.

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"redislab/lab/say"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // CheckSyncEvents returns an error if a node's events of replication contradict its reply to INFO, from which it needs the sections

@@ -17,9 +17,9 @@ import (
 	"strings"
 	"time"
 
-	"redislab/lab/netfault/rule"
 	"redislab/lab/say"
-	"redislab/node/event"
+	"redislab/lab/view/rule"
+	"redislab/node/redis/event"
 )
 
 // View is a picture of the lab: what the lab knows, and what the nodes said last.

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // A View shows the votes of the last few seconds. For sentinels, it shows the lab's names instead of run IDs.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"redislab/node/mutate"
+	"redislab/node/testkit/mutate"
 )
 
 func argStrings(args [][]byte) []string {

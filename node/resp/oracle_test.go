@@ -14,8 +14,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"redislab/node/freeport"
-	"redislab/node/testset"
+	"redislab/node/testkit/freeport"
+	"redislab/node/testkit/testset"
 )
 
 // randomReply appends a reply of any kind that redis-cli 7.0 can print.

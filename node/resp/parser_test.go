@@ -10,7 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"redislab/node/mutate"
+	"redislab/node/testkit/mutate"
 )
 
 func bulkValue(s string) Value { return Value{Kind: BulkString, Text: s} }

@@ -16,7 +16,7 @@ import (
 
 	"github.com/magiconair/properties"
 
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 func answerPing(http.ResponseWriter, *http.Request) {}

@@ -26,7 +26,7 @@ import (
 	"strings"
 	"syscall"
 
-	"redislab/docker/mirror"
+	"redislab/docker/internal/mirror"
 	"redislab/docker/relay"
 )
 

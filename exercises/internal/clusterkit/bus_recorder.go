@@ -11,7 +11,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
-	"redislab/node/cluster/bus"
+	"redislab/node/redis/bus"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 func onSixNodes(t *testing.T, test func(*testing.T, lessontest.Bench)) {

@@ -13,7 +13,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/view"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // MastersVoted expects that exactly the other two masters have voted for the replica of a dead master.

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"redislab/exercises/kit"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 var updateAnswers = flag.Bool("update", false, "write the answers of the lessons that run to "+answersFile)

@@ -17,7 +17,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/exercises/suite"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // Main runs a package's tests, and fails if a lesson leaves a goroutine behind.

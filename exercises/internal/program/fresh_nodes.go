@@ -12,8 +12,8 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/view"
-	"redislab/node/config/confline"
-	"redislab/node/files"
+	"redislab/node/base/files"
+	"redislab/node/redis/confline"
 )
 
 // Unstarted returns an Exercise.Begin that leaves nodes as if they had never run: stopped, and without the files that Redis wrote.

@@ -8,7 +8,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // MinBacklogBytes is the smallest backlog size that Redis accepts.

@@ -13,7 +13,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/lab/view"
-	"redislab/node/config/confline"
+	"redislab/node/redis/confline"
 	"redislab/node/resp"
 )
 

@@ -13,7 +13,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/view"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // ReplIDAndOffset returns a node's replication ID and offset.

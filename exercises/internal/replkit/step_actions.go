@@ -8,8 +8,8 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
-	"redislab/lab/netfault/rule"
 	"redislab/lab/view"
+	"redislab/lab/view/rule"
 )
 
 // WaitForSync returns a line for pitfalls: it gives a replica the time to copy its master.

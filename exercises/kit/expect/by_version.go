@@ -6,7 +6,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // ByVersion returns a check that is later for servers that have a change, and earlier for the others. It has the name of earlier: give it

@@ -8,7 +8,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/lab/view"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // A master's counters add up the resyncs of all its replicas, and every PSYNC that somebody types. So the checks in

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"redislab/lab/say"
+	"redislab/node/base/syserr"
 	"redislab/node/resp"
-	"redislab/node/syserr"
 )
 
 // DefaultTimeout bounds each read and write when the context has no deadline.

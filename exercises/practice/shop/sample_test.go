@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"redislab/lab/sweep"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // TestMain gives make test one fault for each sweep. Learners don't get this file, so their sweeps have all faults.

@@ -20,7 +20,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/inproc"
 	"redislab/lab/proc"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // situation is a row of the README's table: a fault that strikes node-1, which is the master of the key.

@@ -13,7 +13,7 @@ import (
 
 	"redislab/lab/say"
 	"redislab/node"
-	"redislab/node/command"
+	"redislab/node/engine/command"
 )
 
 // Cmd carries out a registered command. cmd is its name in upper case.

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"redislab/lab/internal/testkit"
+	"redislab/lab/internal/tests/testkit"
 	"redislab/lab/miniredis"
 	"redislab/lab/miniredis/server"
 	"redislab/node/resp"

@@ -13,8 +13,8 @@ import (
 	"strings"
 	"syscall"
 
-	"redislab/node/check"
-	"redislab/node/cli"
+	"redislab/node/client/check"
+	"redislab/node/client/cli"
 )
 
 // inImageEnv is the environment variable that the server's images set. There, the program is also the entrypoint that runs other commands.

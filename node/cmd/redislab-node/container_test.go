@@ -13,8 +13,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/redis/go-redis/v9"
 
-	"redislab/node/config"
-	"redislab/node/testcert"
+	"redislab/node/engine/config"
+	"redislab/node/testkit/testcert"
 )
 
 func TestEnvironmentSetsDirectives(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"testing"
 
-	"redislab/node/recording"
+	"redislab/node/testkit/recording"
 )
 
 // A crash must end the process by the same signal as Redis, with a report that has the same headings.

@@ -14,9 +14,9 @@ import (
 	"syscall"
 	"time"
 
-	"redislab/node/clusteradmin"
+	"redislab/node/client/clusteradmin"
+	"redislab/node/redis/version"
 	"redislab/node/resp"
-	"redislab/node/version"
 )
 
 // createTimeout is how long the nodes may take to start, meet and agree.

@@ -13,7 +13,7 @@ import (
 
 	"redislab/node"
 	"redislab/node/resp"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // namedNodes are nodes that are found by name, whatever port they have.

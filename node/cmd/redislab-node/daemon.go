@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"redislab/node/config"
+	"redislab/node/engine/config"
 )
 
 // daemonEnv distinguishes the second start, in the background, from the first.

@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/node/config"
-	"redislab/node/files"
+	"redislab/node/base/files"
+	"redislab/node/engine/config"
+	"redislab/node/redis/version"
 	"redislab/node/resp"
-	"redislab/node/version"
 )
 
 // directiveEnvPrefix is the prefix of environment variables that set a directive: REDISLAB_CONF_MAXMEMORY=100mb.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"redislab/node/config"
+	"redislab/node/engine/config"
 )
 
 const (

@@ -20,9 +20,9 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/node"
-	"redislab/node/config"
-	"redislab/node/testcert"
-	"redislab/node/testset"
+	"redislab/node/engine/config"
+	"redislab/node/testkit/testcert"
+	"redislab/node/testkit/testset"
 )
 
 var rollingGap = flag.Duration("rolling", 0, "how long a pod is away in TestRollingUpdate; the default is 3s")

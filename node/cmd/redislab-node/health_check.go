@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"redislab/node"
-	"redislab/node/config"
+	"redislab/node/engine/config"
 	"redislab/node/resp"
 )
 

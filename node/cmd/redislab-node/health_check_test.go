@@ -12,8 +12,8 @@ import (
 	"testing"
 
 	"redislab/node"
-	"redislab/node/config"
-	"redislab/node/testset"
+	"redislab/node/engine/config"
+	"redislab/node/testkit/testset"
 )
 
 // guardedServer is a way to keep the health check's plain PING from a server.

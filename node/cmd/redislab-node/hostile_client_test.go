@@ -12,9 +12,9 @@ import (
 	"testing"
 	"time"
 
-	table "redislab/node/command"
-	"redislab/node/freeport"
+	table "redislab/node/engine/command"
 	"redislab/node/resp"
+	"redislab/node/testkit/freeport"
 )
 
 var (

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	table "redislab/node/command"
-	"redislab/node/freeport"
-	"redislab/node/version"
+	table "redislab/node/engine/command"
+	"redislab/node/redis/version"
+	"redislab/node/testkit/freeport"
 )
 
 // commandGenerator writes commands for a hostile client. Most are valid and follow what COMMAND DOCS says about their arguments; some are changed.

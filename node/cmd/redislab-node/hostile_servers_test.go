@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"redislab/node/recording"
 	"redislab/node/resp"
+	"redislab/node/testkit/recording"
 )
 
 // comparedServer is one of the servers that a duel compares.

@@ -12,8 +12,8 @@ import (
 	"syscall"
 
 	"redislab/node"
-	"redislab/node/config"
-	"redislab/node/files"
+	"redislab/node/base/files"
+	"redislab/node/engine/config"
 )
 
 const protectedModeEnv = directiveEnvPrefix + "PROTECTED_MODE"

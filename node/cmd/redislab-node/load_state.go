@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"redislab/node"
-	"redislab/node/config"
+	"redislab/node/engine/config"
 )
 
 // loadState says whether a server is loading its data. Its text is what the load socket sends.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // TestLogo starts our server and the real one with various logs. Both must print the logo in the same cases.

@@ -16,12 +16,12 @@ import (
 	"syscall"
 
 	"redislab/node"
-	commands "redislab/node/command"
-	"redislab/node/config"
-	"redislab/node/product"
-	"redislab/node/syserr"
-	"redislab/node/transport"
-	"redislab/node/version"
+	"redislab/node/base/product"
+	"redislab/node/base/syserr"
+	commands "redislab/node/engine/command"
+	"redislab/node/engine/config"
+	"redislab/node/io/transport"
+	"redislab/node/redis/version"
 )
 
 func main() { os.Exit(run()) }

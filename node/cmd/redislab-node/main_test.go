@@ -17,10 +17,10 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"redislab/node/freeport"
-	"redislab/node/rdb"
-	"redislab/node/testset"
-	"redislab/node/version"
+	"redislab/node/redis/rdb"
+	"redislab/node/redis/version"
+	"redislab/node/testkit/freeport"
+	"redislab/node/testkit/testset"
 )
 
 // TestMain makes the test binary the server if an environment variable is set.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // TestProcessTitle checks what ps shows, for our server and for the real one.

@@ -11,9 +11,9 @@ import (
 	"strings"
 	"testing"
 
-	table "redislab/node/command"
-	"redislab/node/recording"
+	table "redislab/node/engine/command"
 	"redislab/node/resp"
+	"redislab/node/testkit/recording"
 )
 
 var randomCommands = flag.Int("random-commands", 4000, "how many commands TestRandomCommands sends, one million for instance")

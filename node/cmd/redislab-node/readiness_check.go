@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"redislab/node/config"
+	"redislab/node/engine/config"
 	"redislab/node/resp"
 )
 

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"redislab/node"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // startWithReadyCheck starts a node in this process, and returns it with a function that says what it lacks.

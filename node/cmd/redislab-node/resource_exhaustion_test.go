@@ -12,7 +12,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // These clients harm a node. It runs in a process of its own, so that a crash does not end the test.

@@ -8,7 +8,7 @@ import (
 	"regexp"
 	"strings"
 
-	"redislab/node/files"
+	"redislab/node/base/files"
 )
 
 // subnetEnv is the environment variable with the first three numbers of the addresses of all nodes, as in 10.77.2. The compose files set it.

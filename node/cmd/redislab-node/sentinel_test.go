@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"testing"
 
-	"redislab/node/freeport"
+	"redislab/node/testkit/freeport"
 )
 
 // TestSentinelMode starts a sentinel in all three ways: with the argument after the file or before it, and by the name of the program.

@@ -17,7 +17,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/redis/go-redis/v9"
 
-	"redislab/node/recording"
+	"redislab/node/testkit/recording"
 )
 
 // A stop is a way to end a server that has a replica which acknowledges nothing. Its steps are signals, commands, and log lines to wait

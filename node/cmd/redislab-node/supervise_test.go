@@ -15,8 +15,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"redislab/node/freeport"
-	"redislab/node/recording"
+	"redislab/node/testkit/freeport"
+	"redislab/node/testkit/recording"
 )
 
 // compareWithRedis runs a scenario with our server and with the real one, and compares the results.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"redislab/node/product"
-	"redislab/node/version"
+	"redislab/node/base/product"
+	"redislab/node/redis/version"
 )
 
 func TestNameAndEnvironmentChooseTheVersion(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"redislab/node"
-	"redislab/node/internal/storage"
+	"redislab/node/internal/part/storage"
 )
 
 // heldJobs lets a node's background jobs go on only when a step says so.

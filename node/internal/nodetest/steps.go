@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"redislab/node"
+	"redislab/node/redis/version"
 	"redislab/node/resp"
-	"redislab/node/version"
 )
 
 // step runs one step and returns its output, "" if it has none.

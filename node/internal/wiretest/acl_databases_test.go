@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"redislab/node/recording"
-	"redislab/node/version"
+	"redislab/node/redis/version"
+	"redislab/node/testkit/recording"
 )
 
 func TestDatabaseRulesLikeValkey(t *testing.T) {

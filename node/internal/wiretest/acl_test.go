@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"redislab/node"
-	"redislab/node/recording"
+	"redislab/node/testkit/recording"
 )
 
 // aclErrorPattern finds the errors that a real server logs before it gives up.

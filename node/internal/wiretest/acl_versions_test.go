@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"redislab/node/recording"
-	"redislab/node/version"
+	"redislab/node/redis/version"
+	"redislab/node/testkit/recording"
 )
 
 // keepInfoLines leaves only some lines of INFO.

@@ -15,8 +15,8 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"redislab/node/aof"
-	"redislab/node/testset"
+	"redislab/node/redis/aof"
+	"redislab/node/testkit/testset"
 )
 
 // aofFields are the fields of INFO persistence about the append-only file that do not depend on timing.

@@ -14,8 +14,8 @@ import (
 	"testing"
 
 	"redislab/node"
-	"redislab/node/recording"
 	"redislab/node/resp"
+	"redislab/node/testkit/recording"
 )
 
 // aofLogLinePattern matches the lines of a server's log that are about its append-only file.

@@ -13,10 +13,10 @@ import (
 	"time"
 
 	"redislab/node"
-	"redislab/node/internal/clients"
-	"redislab/node/persist"
-	"redislab/node/testset"
-	"redislab/node/transport"
+	"redislab/node/engine/persist"
+	"redislab/node/internal/part/clients"
+	"redislab/node/io/transport"
+	"redislab/node/testkit/testset"
 )
 
 // manualClock moves only when the test moves it, and its timers never fire: the test does the work of the node's cron.

@@ -19,8 +19,8 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/node"
-	"redislab/node/persist"
-	"redislab/node/testset"
+	"redislab/node/engine/persist"
+	"redislab/node/testkit/testset"
 )
 
 // TestFullDisk checks that no write is lost silently: the node refuses writes that the log cannot take, and

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"redislab/node"
-	"redislab/node/recording"
-	"redislab/node/testset"
+	"redislab/node/testkit/recording"
+	"redislab/node/testkit/testset"
 )
 
 // TestAOFTimestamps compares the places where a log has time annotations.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"redislab/node"
-	"redislab/node/host"
+	"redislab/node/io/host"
 )
 
 // lateCloseNet is a network on which a node notices the end of a connection only when the test is over.

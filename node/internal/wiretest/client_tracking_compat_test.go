@@ -10,8 +10,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"redislab/node/recording"
 	"redislab/node/resp"
+	"redislab/node/testkit/recording"
 )
 
 // A party is several connections to one server. Nobody knows in advance what each connection will get, so after each step everything

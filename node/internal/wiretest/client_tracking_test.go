@@ -8,10 +8,10 @@ import (
 	"sync"
 	"testing"
 
-	"redislab/node/recording"
+	"redislab/node/internal/part/clients/tracking"
 	"redislab/node/resp"
-	"redislab/node/testset"
-	"redislab/node/tracking"
+	"redislab/node/testkit/recording"
+	"redislab/node/testkit/testset"
 )
 
 // TestCacheIsNeverStale lets a client read through its own cache while another client writes. Once the reply to a write has come, the

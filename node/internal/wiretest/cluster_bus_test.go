@@ -14,8 +14,8 @@ import (
 	"testing"
 	"time"
 
-	"redislab/node/cluster/bus"
-	"redislab/node/slot"
+	"redislab/node/redis/bus"
+	"redislab/node/redis/slot"
 )
 
 // unknownPeer is an unknown peer that talks to a bus port.

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"redislab/node/freeport"
-	"redislab/node/recording"
-	"redislab/node/version"
+	"redislab/node/redis/version"
+	"redislab/node/testkit/freeport"
+	"redislab/node/testkit/recording"
 )
 
 // A pairCase is a conversation with two nodes of a cluster. Two real nodes and two of ours must give the same replies. The first node

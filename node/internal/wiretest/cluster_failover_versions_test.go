@@ -8,10 +8,10 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"redislab/node/freeport"
-	"redislab/node/slot"
-	"redislab/node/testset"
-	"redislab/node/version"
+	"redislab/node/redis/slot"
+	"redislab/node/redis/version"
+	"redislab/node/testkit/freeport"
+	"redislab/node/testkit/testset"
 )
 
 // eachVersionAndKind is eachKind for Redis 7.0 and both versions of Valkey.

@@ -16,10 +16,10 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/node"
-	"redislab/node/freeport"
-	"redislab/node/recording"
-	"redislab/node/slot"
-	"redislab/node/version"
+	"redislab/node/redis/slot"
+	"redislab/node/redis/version"
+	"redislab/node/testkit/freeport"
+	"redislab/node/testkit/recording"
 )
 
 // clusterMember is a cluster node under test: one of ours in this process, or a real redis-server. The test can kill it and start it again with

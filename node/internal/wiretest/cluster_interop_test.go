@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"redislab/node/recording"
-	"redislab/node/testset"
+	"redislab/node/testkit/recording"
+	"redislab/node/testkit/testset"
 )
 
 // generousNodeTimeout is a node timeout at which a busy machine causes no failover.

@@ -14,10 +14,10 @@ import (
 	"testing"
 
 	"redislab/node"
-	"redislab/node/freeport"
-	"redislab/node/internal/clusterio"
-	"redislab/node/internal/core"
-	"redislab/node/testset"
+	"redislab/node/internal/part/clusterio"
+	"redislab/node/internal/part/core"
+	"redislab/node/testkit/freeport"
+	"redislab/node/testkit/testset"
 )
 
 // clusterArgs are the directives of a cluster node that detects failures quickly.

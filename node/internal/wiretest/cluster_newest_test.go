@@ -10,9 +10,9 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"redislab/node/recording"
-	"redislab/node/testset"
-	"redislab/node/version"
+	"redislab/node/redis/version"
+	"redislab/node/testkit/recording"
+	"redislab/node/testkit/testset"
 )
 
 func TestClusterOfValkey9(t *testing.T) {

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"redislab/node/recording"
-	"redislab/node/testset"
-	"redislab/node/version"
+	"redislab/node/redis/version"
+	"redislab/node/testkit/recording"
+	"redislab/node/testkit/testset"
 )
 
 // "b" is in slot 3300 of the first node, "user1000" in slot 3443. The second node has "a" and the cursor "0".

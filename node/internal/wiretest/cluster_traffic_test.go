@@ -11,7 +11,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // trafficGenerator is a client that keeps writing and reading through go-redis's cluster client while the cluster changes.

@@ -7,11 +7,11 @@ import (
 	"strings"
 	"testing"
 
-	"redislab/node/recording"
+	"redislab/node/redis/slot"
+	"redislab/node/redis/version"
 	"redislab/node/resp"
-	"redislab/node/slot"
-	"redislab/node/testset"
-	"redislab/node/version"
+	"redislab/node/testkit/recording"
+	"redislab/node/testkit/testset"
 )
 
 func TestClusterCompatLater(t *testing.T) {

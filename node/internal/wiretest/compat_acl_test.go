@@ -8,10 +8,10 @@ import (
 	"strings"
 	"testing"
 
-	"redislab/node/acl"
-	"redislab/node/command"
-	"redislab/node/config"
-	"redislab/node/version"
+	"redislab/node/engine/acl"
+	"redislab/node/engine/command"
+	"redislab/node/engine/config"
+	"redislab/node/redis/version"
 )
 
 var (

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"redislab/node/recording"
+	"redislab/node/testkit/recording"
 )
 
 // uncomparedCommands lists the commands of the real server that no comparison sends, or that none of them runs without an error.
@@ -48,7 +48,9 @@ func TestEveryCommandIsCompared(t *testing.T) {
 func recordedCommands(t *testing.T) map[string]bool {
 	t.Helper()
 	names := map[string]bool{}
-	for _, pattern := range []string{"internal/wiretest/", "data/", "cluster/", "command/TestCommand", "command/TestHelp"} {
+	for _, pattern := range []string{
+		"internal/wiretest/", "engine/data/", "machine/cluster/", "engine/command/TestCommand", "engine/command/TestHelp",
+	} {
 		folder, begins := filepath.Split(pattern)
 		files, err := filepath.Glob(filepath.Join("../..", folder, "testdata", "redis", begins+"*.txt"))
 		if err != nil || len(files) == 0 {

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"redislab/node/freeport"
+	"redislab/node/testkit/freeport"
 )
 
 // TestOtherCommandsLikeRedis sends the commands that no other comparison sends.

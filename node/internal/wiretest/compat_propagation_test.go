@@ -13,7 +13,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"redislab/node/recording"
+	"redislab/node/testkit/recording"
 )
 
 // compareStreams runs scripts on a real redis-server and on our node. It compares what each server sends to a replica of the simplest

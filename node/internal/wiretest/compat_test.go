@@ -17,11 +17,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"redislab/node/freeport"
-	"redislab/node/recording"
+	"redislab/node/redis/version"
 	"redislab/node/resp"
-	"redislab/node/testset"
-	"redislab/node/version"
+	"redislab/node/testkit/freeport"
+	"redislab/node/testkit/recording"
+	"redislab/node/testkit/testset"
 )
 
 // A compatCase is a conversation in which a real redis-server and our node must give the same replies. The script has one command a

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"redislab/node"
-	"redislab/node/freeport"
-	"redislab/node/testset"
+	"redislab/node/testkit/freeport"
+	"redislab/node/testkit/testset"
 )
 
 // askAddr sends one inline command to an address and returns the first line of the reply.

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"redislab/node"
-	"redislab/node/internal/clients"
+	"redislab/node/internal/part/clients"
 
 	"github.com/google/go-cmp/cmp"
 )

@@ -18,9 +18,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"redislab/node"
-	"redislab/node/host"
-	"redislab/node/persist"
-	"redislab/node/store"
+	"redislab/node/engine/persist"
+	"redislab/node/engine/store"
+	"redislab/node/io/host"
 )
 
 // isFrozen reports whether the node is frozen at the moment.

@@ -17,8 +17,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"redislab/node"
-	"redislab/node/host"
-	"redislab/node/recording"
+	"redislab/node/io/host"
+	"redislab/node/testkit/recording"
 )
 
 // evictionFixture is a server with clients that need much memory. The admin connection is never evicted.

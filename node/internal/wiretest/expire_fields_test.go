@@ -3,8 +3,8 @@ package wiretest
 import (
 	"testing"
 
-	"redislab/node/recording"
-	"redislab/node/version"
+	"redislab/node/redis/version"
+	"redislab/node/testkit/recording"
 )
 
 func TestFieldsExpireLikeRedis(t *testing.T) {

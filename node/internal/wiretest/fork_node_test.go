@@ -6,7 +6,7 @@ import (
 	"sync"
 	"testing"
 
-	"redislab/node/internal/debugcmd"
+	"redislab/node/internal/part/debugcmd"
 )
 
 // TestForkIsPointInTime copies the data while other clients change it and while it is being saved.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"redislab/node/rdb"
+	"redislab/node/redis/rdb"
 )
 
 // functionDumpPayload returns the payload that FUNCTION DUMP gives for these libraries.

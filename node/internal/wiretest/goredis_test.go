@@ -9,8 +9,8 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"redislab/node/freeport"
-	"redislab/node/version"
+	"redislab/node/redis/version"
+	"redislab/node/testkit/freeport"
 )
 
 // These tests send the later commands through go-redis's own methods, so its arguments must be accepted and its parsers must read the

@@ -22,10 +22,10 @@ import (
 	"go.uber.org/goleak"
 
 	"redislab/node"
-	"redislab/node/freeport"
-	"redislab/node/recording"
-	"redislab/node/testset"
-	"redislab/node/version"
+	"redislab/node/redis/version"
+	"redislab/node/testkit/freeport"
+	"redislab/node/testkit/recording"
+	"redislab/node/testkit/testset"
 )
 
 // TestMain lets more tests run side by side than there are processors, unless it was told how many: what most of them do

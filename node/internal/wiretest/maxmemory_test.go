@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // TestMaxmemoryHolds fills a server up to its limit and writes on. used_memory is looked at after each write.

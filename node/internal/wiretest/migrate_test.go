@@ -9,7 +9,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"redislab/node/freeport"
+	"redislab/node/testkit/freeport"
 )
 
 // TestMigrate moves keys between our nodes and real ones, and compares replies with those of a

@@ -10,12 +10,12 @@ import (
 	"testing"
 
 	"redislab/node"
-	"redislab/node/check"
-	"redislab/node/config"
-	"redislab/node/recording"
+	"redislab/node/client/check"
+	"redislab/node/engine/config"
+	"redislab/node/redis/version"
 	"redislab/node/resp"
-	"redislab/node/testset"
-	"redislab/node/version"
+	"redislab/node/testkit/recording"
+	"redislab/node/testkit/testset"
 )
 
 // Scripts with the commands that came after Redis 7.4 and Valkey 8.0. Their times are fixed, so that two servers can be compared.

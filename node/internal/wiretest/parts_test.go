@@ -4,7 +4,7 @@ import (
 	"reflect"
 
 	"redislab/node"
-	"redislab/node/internal/dispatch"
+	"redislab/node/internal/part/dispatch"
 )
 
 // parts returns the inside of a node, for the few tests that must act or look at a moment that no client can choose.

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"redislab/node/rdb"
-	"redislab/node/recording"
+	"redislab/node/redis/rdb"
+	"redislab/node/testkit/recording"
 )
 
 // everyWriteScript runs every command that writes, with data that it can change.

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // pingFromAddr sends PING and QUIT from a loopback address of this machine, and returns all that comes back.

@@ -12,9 +12,9 @@ import (
 	"testing"
 
 	"redislab/node"
-	"redislab/node/internal/storage"
-	"redislab/node/persist"
-	"redislab/node/rdb"
+	"redislab/node/engine/persist"
+	"redislab/node/internal/part/storage"
+	"redislab/node/redis/rdb"
 )
 
 // writeDump makes a dump.rdb of what write writes.

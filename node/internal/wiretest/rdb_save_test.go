@@ -18,7 +18,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/node"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // rdbFields are the fields of INFO persistence that do not depend on the moment.

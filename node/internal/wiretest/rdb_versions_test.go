@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"redislab/node"
-	"redislab/node/recording"
-	"redislab/node/version"
+	"redislab/node/redis/version"
+	"redislab/node/testkit/recording"
 )
 
 // laterValues makes a value of each type that RDB 11 added, and expiringFields of each that RDB 12 added. The real servers saved the files

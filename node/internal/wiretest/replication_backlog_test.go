@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // TestEvictionWhileAReplicaAcknowledges: the deletions that a replica's own command makes are sent to it, and are no reply.

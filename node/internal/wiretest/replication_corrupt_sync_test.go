@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"redislab/node/rdb"
+	"redislab/node/redis/rdb"
 )
 
 // snapshotFile returns an RDB file with one key.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 func TestFailoverArgumentsLikeRedis(t *testing.T) {

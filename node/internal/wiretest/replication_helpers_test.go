@@ -15,9 +15,9 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/node"
-	"redislab/node/freeport"
-	"redislab/node/recording"
-	"redislab/node/version"
+	"redislab/node/redis/version"
+	"redislab/node/testkit/freeport"
+	"redislab/node/testkit/recording"
 )
 
 // A scenarioRun is a scenario that is run twice, on real servers and on ours. All that the servers say is

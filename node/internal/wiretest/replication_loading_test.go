@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"redislab/node/rdb"
+	"redislab/node/redis/rdb"
 )
 
 // TestCommandsWhileLoading has the answers of a real server that was loading a file slowly.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"redislab/node/rdb"
+	"redislab/node/redis/rdb"
 )
 
 // TestSwapServesOldData has a replica load slowly, first the data of a master it does not know, then a later state of the same

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"redislab/node/resp"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // freeze stops a server as SIGSTOP does; thaw lets it go on. What arrives meanwhile is found in one go.

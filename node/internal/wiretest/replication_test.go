@@ -12,7 +12,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 // serverKind is one end of a replication test: ours or the real one.

@@ -14,10 +14,10 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"redislab/node/rdb"
-	"redislab/node/recording"
+	"redislab/node/redis/rdb"
+	"redislab/node/redis/version"
 	"redislab/node/resp"
-	"redislab/node/version"
+	"redislab/node/testkit/recording"
 )
 
 // ourServerOf and realServerOf return the servers of a version.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"redislab/node/recording"
+	"redislab/node/testkit/recording"
 )
 
 // TestRandomScriptsLikeRedis has both servers run programs that a grammar makes. Most end with an error somewhere, whose text is

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"testing"
 
-	"redislab/node/freeport"
-	"redislab/node/recording"
-	"redislab/node/script"
-	"redislab/node/version"
+	"redislab/node/engine/script"
+	"redislab/node/redis/version"
+	"redislab/node/testkit/freeport"
+	"redislab/node/testkit/recording"
 )
 
 // evalCommands returns an EVAL for each line of scripts.

@@ -14,9 +14,9 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"redislab/node/freeport"
-	"redislab/node/recording"
 	"redislab/node/resp"
+	"redislab/node/testkit/freeport"
+	"redislab/node/testkit/recording"
 )
 
 // sentinelPair are one of our sentinels and a real one that watch the same master and each other: what they say of the

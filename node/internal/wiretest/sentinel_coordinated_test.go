@@ -6,9 +6,9 @@ import (
 	"slices"
 	"testing"
 
-	"redislab/node/recording"
-	"redislab/node/testset"
-	"redislab/node/version"
+	"redislab/node/redis/version"
+	"redislab/node/testkit/recording"
+	"redislab/node/testkit/testset"
 )
 
 // TestCoordinatedFailoverLosesNoWrite has a quorum that needs both sentinels' votes. The first one leads.

@@ -17,10 +17,10 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/node"
-	"redislab/node/config"
-	"redislab/node/freeport"
-	"redislab/node/host"
-	"redislab/node/testset"
+	"redislab/node/engine/config"
+	"redislab/node/io/host"
+	"redislab/node/testkit/freeport"
+	"redislab/node/testkit/testset"
 )
 
 // TestSentinelDoesNotStart is about files that are not good enough.

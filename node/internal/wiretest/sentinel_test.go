@@ -19,10 +19,10 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/node"
-	"redislab/node/freeport"
-	"redislab/node/recording"
-	"redislab/node/testset"
-	"redislab/node/version"
+	"redislab/node/redis/version"
+	"redislab/node/testkit/freeport"
+	"redislab/node/testkit/recording"
+	"redislab/node/testkit/testset"
 )
 
 // await asks again and again, but leaves the processor to others in between: sentinels and servers share it.

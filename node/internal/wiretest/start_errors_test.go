@@ -14,9 +14,9 @@ import (
 	"testing"
 
 	"redislab/node"
-	"redislab/node/host"
-	"redislab/node/syserr"
-	"redislab/node/testset"
+	"redislab/node/base/syserr"
+	"redislab/node/io/host"
+	"redislab/node/testkit/testset"
 )
 
 // listenRefusingNet is the network of a machine that lets nobody listen.

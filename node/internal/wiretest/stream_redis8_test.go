@@ -10,7 +10,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"redislab/node/version"
+	"redislab/node/redis/version"
 )
 
 // fillStream makes the stream s anew, with the entries 1-1 to n-1 and groups that have read nothing.

@@ -3,8 +3,8 @@ package wiretest
 import (
 	"testing"
 
-	"redislab/node/recording"
-	"redislab/node/version"
+	"redislab/node/redis/version"
+	"redislab/node/testkit/recording"
 )
 
 // TestStreamWaitsLater compares how blocked readers are served since Redis 7.2, which runs their commands again.

@@ -10,8 +10,8 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"redislab/node/freeport"
-	"redislab/node/version"
+	"redislab/node/redis/version"
+	"redislab/node/testkit/freeport"
 )
 
 // defaultClient returns a client of a new node that offers everything.

@@ -18,9 +18,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"redislab/node"
-	"redislab/node/freeport"
-	"redislab/node/recording"
-	"redislab/node/testcert"
+	"redislab/node/testkit/freeport"
+	"redislab/node/testkit/recording"
+	"redislab/node/testkit/testcert"
 )
 
 // certFiles are certificates for the folders of both sides of a comparison, and files that are none.

@@ -11,10 +11,10 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"redislab/node/freeport"
-	"redislab/node/recording"
-	"redislab/node/testcert"
-	"redislab/node/testset"
+	"redislab/node/testkit/freeport"
+	"redislab/node/testkit/recording"
+	"redislab/node/testkit/testcert"
+	"redislab/node/testkit/testset"
 )
 
 // tlsReplicationFixture are servers that replicate by TLS, each with a port of its own for it. Clients come in without.

@@ -13,9 +13,9 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/node"
-	"redislab/node/freeport"
-	"redislab/node/internal/core"
-	"redislab/node/testcert"
+	"redislab/node/internal/part/core"
+	"redislab/node/testkit/freeport"
+	"redislab/node/testkit/testcert"
 )
 
 // tlsArgs are the directives of a server with TLS on port.

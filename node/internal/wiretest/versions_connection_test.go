@@ -12,11 +12,11 @@ import (
 	"time"
 
 	"redislab/node"
-	"redislab/node/internal/clients"
-	"redislab/node/internal/core"
-	"redislab/node/recording"
-	"redislab/node/testset"
-	"redislab/node/version"
+	"redislab/node/internal/part/clients"
+	"redislab/node/internal/part/core"
+	"redislab/node/redis/version"
+	"redislab/node/testkit/recording"
+	"redislab/node/testkit/testset"
 )
 
 // keepStableClientFields keeps the names of all fields of CLIENT INFO, and the values that are the same on every server.

@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"redislab/node/recording"
-	"redislab/node/version"
+	"redislab/node/redis/version"
+	"redislab/node/testkit/recording"
 )
 
 // What Redis 8.8 and Valkey 9.1 show and our node doesn't. DIFFERENCES.md refers its readers to this list.

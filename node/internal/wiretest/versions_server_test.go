@@ -12,9 +12,9 @@ import (
 	"testing"
 
 	"redislab/node"
-	"redislab/node/persist"
-	"redislab/node/recording"
-	"redislab/node/version"
+	"redislab/node/engine/persist"
+	"redislab/node/redis/version"
+	"redislab/node/testkit/recording"
 )
 
 // onlyInfoLines keeps the lines of INFO with these names.

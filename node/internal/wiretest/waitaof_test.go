@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"redislab/node"
-	"redislab/node/persist"
+	"redislab/node/engine/persist"
 )
 
 func TestWaitAOFLikeLaterServers(t *testing.T) {

@@ -15,8 +15,8 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/node"
-	"redislab/node/files"
-	"redislab/node/freeport"
+	"redislab/node/base/files"
+	"redislab/node/testkit/freeport"
 )
 
 // TestWindowsFileRule has nodes write all their files while renaming, replacing or removing an open file fails, as on Windows.

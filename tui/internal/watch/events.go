@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"redislab/lab/view"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 const (

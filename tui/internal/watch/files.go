@@ -9,10 +9,10 @@ import (
 	"strings"
 	"time"
 
+	"redislab/lab/base/textfile"
 	"redislab/lab/evidence"
-	"redislab/lab/textfile"
 	"redislab/lab/view"
-	"redislab/tui/internal/programs"
+	"redislab/tui/internal/saved/programs"
 )
 
 const (

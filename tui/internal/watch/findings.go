@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"redislab/lab/evidence"
-	"redislab/tui/internal/judging"
+	"redislab/tui/internal/watch/judging"
 )
 
 // Reason says why a problem has ended. That nobody sees it any more is not a reason.

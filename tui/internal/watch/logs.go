@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"redislab/tui/widget"
+	"redislab/tui/internal/ui/widget"
 )
 
 const (

@@ -11,8 +11,8 @@ import (
 	"redislab/lab/collect"
 	"redislab/lab/say"
 	"redislab/lab/view"
-	"redislab/node/syserr"
-	"redislab/tui/internal/judging"
+	"redislab/node/base/syserr"
+	"redislab/tui/internal/watch/judging"
 )
 
 // origin says why a node is watched.

@@ -8,7 +8,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 )
 
 func TestEarlierTroubleIsNotTheCauseOfAnOutage(t *testing.T) {

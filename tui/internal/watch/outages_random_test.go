@@ -13,7 +13,7 @@ import (
 	"redislab/lab/evidence"
 	"redislab/lab/inproc"
 	"redislab/lab/view"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 	"redislab/tui/internal/watch"
 )
 

@@ -12,7 +12,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/collect"
 	"redislab/lab/inproc"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 	"redislab/tui/internal/watch"
 )
 

@@ -9,7 +9,7 @@ import (
 	"redislab/lab/evidence"
 	"redislab/lab/say"
 	"redislab/lab/view"
-	"redislab/tui/internal/judging"
+	"redislab/tui/internal/watch/judging"
 )
 
 const maxJudgedLines = 150 // of each log

@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"redislab/exercises/kit"
+	"redislab/lab/base/secret"
 	"redislab/lab/collect"
 	"redislab/lab/evidence"
 	"redislab/lab/say"
-	"redislab/lab/secret"
 	"redislab/lab/view"
 )
 

@@ -15,9 +15,9 @@ import (
 	"redislab/lab/evidence"
 	"redislab/lab/say"
 	"redislab/lab/view"
-	"redislab/node/version"
-	"redislab/tui/internal/judging"
-	"redislab/tui/widget"
+	"redislab/node/redis/version"
+	"redislab/tui/internal/ui/widget"
+	"redislab/tui/internal/watch/judging"
 )
 
 // recentTime is how long before the Watcher's start a file or a failed start may be. People open it once they are stuck.

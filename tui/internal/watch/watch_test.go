@@ -19,7 +19,7 @@ import (
 	"redislab/lab/inproc"
 	"redislab/lab/say"
 	"redislab/lab/view"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 	"redislab/tui/internal/watch"
 )
 

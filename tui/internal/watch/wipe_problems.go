@@ -9,7 +9,7 @@ import (
 	"redislab/lab/collect"
 	"redislab/lab/evidence"
 	"redislab/lab/say"
-	"redislab/tui/widget"
+	"redislab/tui/internal/ui/widget"
 )
 
 // echo is a finding of the rules that only repeats a wipe. Logs keep showing it after the wipe is dismissed.

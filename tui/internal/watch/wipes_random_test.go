@@ -12,7 +12,7 @@ import (
 	"redislab/lab/collect"
 	"redislab/lab/evidence"
 	"redislab/lab/inproc"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 	"redislab/tui/internal/watch"
 )
 

@@ -13,7 +13,7 @@ import (
 	"redislab/lab/evidence"
 	"redislab/lab/proc"
 	"redislab/lab/view"
-	"redislab/node/testset"
+	"redislab/node/testkit/testset"
 	"redislab/tui/internal/watch"
 )
 

@@ -4,8 +4,8 @@ import (
 	"maps"
 	"slices"
 
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

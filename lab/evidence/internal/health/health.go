@@ -15,8 +15,8 @@ package health
 import (
 	"slices"
 
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 )
 

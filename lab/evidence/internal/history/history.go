@@ -9,12 +9,12 @@ package history
 import (
 	"slices"
 
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence/internal/present"
 	"redislab/lab/evidence/internal/rules"
 	"redislab/lab/evidence/internal/sentence"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/kinds"
-	"redislab/lab/internal/lists"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 )
 

@@ -9,10 +9,10 @@ import (
 	"cmp"
 	"slices"
 
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence/internal/health"
 	"redislab/lab/evidence/internal/rules"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 )
 

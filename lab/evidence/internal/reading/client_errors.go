@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"redislab/lab/evidence/internal/clienterror"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/clienterror"
-	"redislab/lab/internal/kinds"
+	"redislab/lab/evidence/kinds"
 )
 
 // seenErrors is the errors in the input.

@@ -5,12 +5,12 @@ import (
 	"regexp"
 	"strings"
 
+	"redislab/lab/base/lists"
+	"redislab/lab/base/secret"
+	"redislab/lab/evidence/configcheck"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/configcheck"
-	"redislab/lab/internal/lists"
-	"redislab/lab/secret"
 	"redislab/lab/view"
-	"redislab/node/config/confline"
+	"redislab/node/redis/confline"
 )
 
 const byteOrderMark = "\ufeff"

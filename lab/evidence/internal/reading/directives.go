@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
+	"redislab/lab/base/secret"
+	"redislab/lab/evidence/carry"
 	"redislab/lab/evidence/internal/address"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/carry"
-	"redislab/lab/secret"
-	"redislab/node/config/confline"
+	"redislab/node/redis/confline"
 )
 
 var (

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"redislab/lab/evidence/carry"
 	"redislab/lab/evidence/internal/address"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/carry"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

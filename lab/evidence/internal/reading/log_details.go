@@ -8,8 +8,8 @@ import (
 
 	"redislab/lab/evidence/internal/address"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/kinds"
-	"redislab/node/event"
+	"redislab/lab/evidence/kinds"
+	"redislab/node/redis/event"
 )
 
 // details returns what the state and the rules need to know of a message.

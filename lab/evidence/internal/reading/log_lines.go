@@ -10,7 +10,7 @@ import (
 
 	"redislab/lab/evidence/internal/address"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/kinds"
+	"redislab/lab/evidence/kinds"
 )
 
 // logHead is a log line, cut up. Every line of a large log passes through this file, so it avoids regular expressions

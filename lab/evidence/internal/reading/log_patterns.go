@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/kinds"
+	"redislab/lab/evidence/kinds"
 )
 
 // logPattern selects log messages for the timeline.

@@ -11,8 +11,8 @@ import (
 
 	"redislab/lab/evidence/internal/address"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/kinds"
-	"redislab/node/event"
+	"redislab/lab/evidence/kinds"
+	"redislab/node/redis/event"
 )
 
 // physicalLine is a line of a file, with the lines that continue it if it was wrapped.

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/lists"
-	"redislab/node/config/confline"
+	"redislab/node/redis/confline"
 )
 
 // readElement reads a line of an array as redis-cli prints it: numbered in a terminal, and one string a line into a

@@ -8,10 +8,10 @@ import (
 	"strconv"
 	"strings"
 
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence/internal/address"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/lists"
-	"redislab/node/config/confline"
+	"redislab/node/redis/confline"
 )
 
 var (

@@ -3,9 +3,9 @@ package reading
 import (
 	"time"
 
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/kinds"
-	"redislab/lab/internal/lists"
+	"redislab/lab/evidence/kinds"
 )
 
 // rawLine is a line of the input, or a part of one, that may still hold a password.

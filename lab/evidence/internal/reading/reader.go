@@ -15,14 +15,14 @@ import (
 	"time"
 	"unicode"
 
+	"redislab/lab/base/lineends"
+	"redislab/lab/base/seal"
+	"redislab/lab/base/textfile"
+	"redislab/lab/evidence/carry"
+	"redislab/lab/evidence/configcheck"
 	"redislab/lab/evidence/internal/sentence"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/carry"
-	"redislab/lab/internal/configcheck"
-	"redislab/lab/internal/lineends"
-	"redislab/lab/internal/seal"
 	"redislab/lab/say"
-	"redislab/lab/textfile"
 )
 
 // The limits of the input.

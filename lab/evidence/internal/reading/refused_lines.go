@@ -4,11 +4,11 @@ import (
 	"path/filepath"
 	"slices"
 
+	"redislab/lab/base/lists"
+	"redislab/lab/base/textfile"
+	"redislab/lab/evidence/configcheck"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/configcheck"
-	"redislab/lab/internal/lists"
 	"redislab/lab/say"
-	"redislab/lab/textfile"
 )
 
 // wholeConfig is a file that has a configuration and nothing else. The readers keep only the directives that rules ask

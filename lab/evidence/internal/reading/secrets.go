@@ -6,7 +6,7 @@ import (
 	"strings"
 	"unicode"
 
-	"redislab/lab/secret"
+	"redislab/lab/base/secret"
 )
 
 // StripControls replaces whatever could control a terminal or reorder text, and invalid UTF-8.

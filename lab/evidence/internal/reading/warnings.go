@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"redislab/lab/base/secret"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/secret"
 )
 
 const (

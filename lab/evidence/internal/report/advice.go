@@ -5,13 +5,13 @@ import (
 	"strings"
 	"time"
 
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence/internal/address"
 	"redislab/lab/evidence/internal/rules"
+	"redislab/lab/evidence/internal/runbook"
 	"redislab/lab/evidence/internal/sentence"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/kinds"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/runbook"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/view"
 )
 

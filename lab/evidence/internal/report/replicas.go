@@ -4,9 +4,9 @@ import (
 	"maps"
 	"slices"
 
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence/internal/sentence"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 )
 

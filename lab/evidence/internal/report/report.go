@@ -1,14 +1,14 @@
 package report
 
 import (
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence/internal/health"
 	"redislab/lab/evidence/internal/history"
 	"redislab/lab/evidence/internal/present"
 	"redislab/lab/evidence/internal/rules"
+	"redislab/lab/evidence/internal/runbook"
 	"redislab/lab/evidence/internal/sentence"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/runbook"
 	"redislab/lab/say"
 	"redislab/lab/verdict"
 )

@@ -3,10 +3,10 @@ package report
 import (
 	"slices"
 
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence/internal/rules"
+	"redislab/lab/evidence/internal/runbook"
 	"redislab/lab/evidence/internal/sentence"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/runbook"
 )
 
 // noteWipes must precede all advice. After a suspected wipe, the files of an empty node may be the last copy.

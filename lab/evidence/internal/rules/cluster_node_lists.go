@@ -5,11 +5,11 @@ import (
 	"path/filepath"
 	"slices"
 
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence/internal/address"
 	"redislab/lab/evidence/internal/sentence"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/kinds"
-	"redislab/lab/internal/lists"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

@@ -3,8 +3,8 @@ package rules
 import (
 	"slices"
 
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/lists"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

@@ -8,7 +8,7 @@ import (
 
 	"redislab/lab/evidence/internal/reading"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/kinds"
+	"redislab/lab/evidence/kinds"
 )
 
 // judgeConfigs returns the findings of a kind about files whose nodes are at 10.0.0.1 and so on.

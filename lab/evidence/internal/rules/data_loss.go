@@ -5,10 +5,10 @@ import (
 	"slices"
 	"time"
 
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/kinds"
-	"redislab/lab/internal/lists"
-	"redislab/node/event"
+	"redislab/lab/evidence/kinds"
+	"redislab/node/redis/event"
 )
 
 // restartsAsReplica finds masters that came back as replicas, although nobody had taken over.

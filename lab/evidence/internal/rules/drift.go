@@ -5,10 +5,10 @@ import (
 	"path"
 	"slices"
 
+	"redislab/lab/base/bytesize"
+	"redislab/lab/evidence/carry"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/bytesize"
-	"redislab/lab/internal/carry"
-	"redislab/lab/internal/kinds"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 )
 

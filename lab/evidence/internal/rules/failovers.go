@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"slices"
 
+	"redislab/lab/evidence/internal/runbook"
 	"redislab/lab/evidence/internal/sentence"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/kinds"
-	"redislab/lab/internal/runbook"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 	"redislab/lab/view"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 var explainedByBlocker = []kinds.Kind{kinds.Unknown, kinds.DeadSentinels, kinds.FailedNode, kinds.LinkDown,

@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"redislab/lab/evidence/internal/address"
+	"redislab/lab/evidence/internal/runbook"
 	"redislab/lab/evidence/internal/sentence"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/kinds"
-	"redislab/lab/internal/runbook"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 )
 

@@ -7,9 +7,9 @@ import (
 
 	"redislab/lab/evidence/internal/sentence"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/kinds"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // inLog is the test for a line that is a finding by itself. The rule's words take the nodes that logged it.

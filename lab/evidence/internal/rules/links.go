@@ -5,14 +5,14 @@ import (
 	"slices"
 	"time"
 
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence/internal/address"
+	"redislab/lab/evidence/internal/runbook"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/kinds"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/runbook"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 	"redislab/lab/view"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 var explainedByLink = []kinds.Kind{kinds.ResyncLoop, kinds.LinkFlaps, kinds.LinkDown, kinds.Backlog, kinds.MinReplicas,

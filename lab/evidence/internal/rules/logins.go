@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 
+	"redislab/lab/base/lists"
+	"redislab/lab/evidence/carry"
 	"redislab/lab/evidence/internal/address"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/carry"
-	"redislab/lab/internal/kinds"
-	"redislab/lab/internal/lists"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 )
 

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"redislab/lab/evidence/internal/reading"
-	"redislab/lab/internal/kinds"
+	"redislab/lab/evidence/kinds"
 )
 
 func TestFileOfARunningMaster(t *testing.T) {

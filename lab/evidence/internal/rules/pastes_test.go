@@ -8,7 +8,7 @@ import (
 	"redislab/lab/evidence/internal/rules"
 	"redislab/lab/evidence/internal/state"
 	"redislab/lab/evidence/internal/statetest"
-	"redislab/lab/internal/kinds"
+	"redislab/lab/evidence/kinds"
 )
 
 func TestPastesGetTheirOwnCause(t *testing.T) {

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"slices"
 
+	"redislab/lab/evidence/internal/runbook"
 	"redislab/lab/evidence/internal/sentence"
-	"redislab/lab/internal/kinds"
-	"redislab/lab/internal/runbook"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 )
 

@@ -6,14 +6,14 @@ import (
 	"strings"
 	"time"
 
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence/internal/address"
+	"redislab/lab/evidence/internal/runbook"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/kinds"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/runbook"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 	"redislab/lab/view"
-	"redislab/node/why"
+	"redislab/node/redis/why"
 )
 
 // readinessRules are about deployments in which all works, but the next failure will hurt.

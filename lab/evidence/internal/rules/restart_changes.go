@@ -7,13 +7,13 @@ import (
 	"slices"
 	"strings"
 
+	"redislab/lab/base/bytesize"
+	"redislab/lab/base/lists"
+	"redislab/lab/base/secret"
+	"redislab/lab/evidence/carry"
 	"redislab/lab/evidence/internal/address"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/bytesize"
-	"redislab/lab/internal/carry"
-	"redislab/lab/internal/lists"
 	"redislab/lab/say"
-	"redislab/lab/secret"
 )
 
 // lasting is a setting that a server must keep through a restart.

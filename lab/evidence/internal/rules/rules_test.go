@@ -5,9 +5,9 @@ import (
 	"slices"
 	"testing"
 
-	"redislab/lab/internal/clienterror"
-	"redislab/lab/internal/kinds"
-	"redislab/lab/internal/runbook"
+	"redislab/lab/evidence/internal/clienterror"
+	"redislab/lab/evidence/internal/runbook"
+	"redislab/lab/evidence/kinds"
 )
 
 func TestEveryRuleIsWhole(t *testing.T) {

@@ -8,13 +8,13 @@ import (
 	"time"
 
 	"redislab/lab/evidence/internal/address"
+	"redislab/lab/evidence/internal/runbook"
 	"redislab/lab/evidence/internal/sentence"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/kinds"
-	"redislab/lab/internal/runbook"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 	"redislab/lab/view"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 var explainedByCopy = []kinds.Kind{kinds.NoQuorum, kinds.NotAgreed, kinds.NoMajority, kinds.SharedAddress,

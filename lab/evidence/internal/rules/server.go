@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
+	"redislab/lab/base/lists"
+	"redislab/lab/evidence/internal/runbook"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/kinds"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/runbook"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 )
 

@@ -5,12 +5,12 @@ import (
 	"slices"
 	"strings"
 
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence/internal/address"
+	"redislab/lab/evidence/internal/runbook"
 	"redislab/lab/evidence/internal/sentence"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/kinds"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/runbook"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

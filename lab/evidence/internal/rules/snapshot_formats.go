@@ -2,8 +2,8 @@ package rules
 
 import (
 	"redislab/lab/evidence/internal/state"
-	"redislab/node/rdb"
-	"redislab/node/version"
+	"redislab/node/redis/rdb"
+	"redislab/node/redis/version"
 )
 
 // olderReplica finds a replica that can't read its master's snapshots. Partial resyncs hide that, as after a failover.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/lists"
 	"redislab/lab/view"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/kinds"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

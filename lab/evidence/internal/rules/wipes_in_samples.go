@@ -3,10 +3,10 @@ package rules
 import (
 	"time"
 
+	"redislab/lab/base/lists"
+	"redislab/lab/evidence/internal/runbook"
 	"redislab/lab/evidence/internal/sentence"
 	"redislab/lab/evidence/internal/state"
-	"redislab/lab/internal/lists"
-	"redislab/lab/internal/runbook"
 	"redislab/lab/say"
 )
 

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"redislab/lab/internal/kinds"
-	"redislab/node/event"
+	"redislab/lab/evidence/kinds"
+	"redislab/node/redis/event"
 )
 
 // ZoneStep is what time zones differ by. Logs have no zone, so it is found from events that two nodes log within

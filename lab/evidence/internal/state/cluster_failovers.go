@@ -6,11 +6,11 @@ import (
 	"strings"
 	"time"
 
-	"redislab/lab/internal/kinds"
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 	"redislab/lab/view"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // detectionTime is how long a cluster with the default cluster-node-timeout may take to mark a node as failed.

@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"redislab/lab/evidence/internal/sentence"
-	"redislab/lab/internal/kinds"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 	"redislab/lab/view"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // judgeLostShard reports whether logs show that all replicas of a failed master have failed too. No log lists a

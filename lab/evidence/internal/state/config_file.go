@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
 )
 
 // ConfigFile is a configuration file on the watcher's machine. No node may be running with it.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
 )
 
 func TestConfigFilePaths(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"redislab/lab/internal/kinds"
-	"redislab/node/event"
+	"redislab/lab/evidence/kinds"
+	"redislab/node/redis/event"
 )
 
 // Entry is a line of a log that the state or a rule needs.

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"redislab/lab/evidence/internal/sentence"
-	"redislab/lab/internal/kinds"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

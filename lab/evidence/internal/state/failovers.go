@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"redislab/lab/internal/kinds"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"redislab/lab/evidence/internal/address"
-	"redislab/lab/internal/kinds"
-	"redislab/node/event"
+	"redislab/lab/evidence/kinds"
+	"redislab/node/redis/event"
 )
 
 // joiner works out which sources and addresses are the same node, and puts all logs on one timeline.

@@ -5,8 +5,8 @@ import (
 	"maps"
 	"slices"
 
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence/internal/address"
-	"redislab/lab/internal/lists"
 	"redislab/lab/view"
 )
 

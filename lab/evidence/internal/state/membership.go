@@ -5,10 +5,10 @@ import (
 	"slices"
 	"time"
 
-	"redislab/lab/internal/kinds"
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/view"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // ListedNodes returns the nodes that have replied, that replies list, or that collect has tried.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
 )
 
 // OwnName returns the name that a prefix or a file of the node's own gives it.

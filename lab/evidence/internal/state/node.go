@@ -5,12 +5,12 @@ import (
 	"slices"
 	"time"
 
-	"redislab/lab/internal/carry"
-	"redislab/lab/internal/kinds"
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
+	"redislab/lab/evidence/carry"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 	"redislab/lab/view"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // Node is a server or a sentinel. What the evidence doesn't show has its zero value.

@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"time"
 
-	"redislab/lab/internal/kinds"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/view"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // maxZoneOffset is how far a log's clock can be ahead of UTC.

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"time"
 
-	"redislab/lab/internal/kinds"
-	"redislab/lab/internal/lists"
+	"redislab/lab/base/lists"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 	"redislab/lab/view"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // reducer turns the timeline, and then files and replies, into the state.

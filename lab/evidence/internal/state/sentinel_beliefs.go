@@ -8,13 +8,13 @@ import (
 	"strconv"
 	"time"
 
+	"redislab/lab/base/lists"
 	"redislab/lab/evidence/internal/address"
-	"redislab/lab/internal/kinds"
-	"redislab/lab/internal/lists"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 	"redislab/lab/view"
-	"redislab/node/event"
-	"redislab/node/why"
+	"redislab/node/redis/event"
+	"redislab/node/redis/why"
 )
 
 // Watch is what one sentinel believes about one master.

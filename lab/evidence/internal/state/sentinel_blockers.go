@@ -6,14 +6,14 @@ import (
 	"slices"
 	"time"
 
+	"redislab/lab/base/lists"
+	"redislab/lab/evidence/carry"
 	"redislab/lab/evidence/internal/sentence"
-	"redislab/lab/internal/carry"
-	"redislab/lab/internal/kinds"
-	"redislab/lab/internal/lists"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 	"redislab/lab/view"
-	"redislab/node/event"
-	"redislab/node/why"
+	"redislab/node/redis/event"
+	"redislab/node/redis/why"
 )
 
 // Blocker is the rule that stopped one sentinel or replica.

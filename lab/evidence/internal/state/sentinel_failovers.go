@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"redislab/lab/evidence/internal/address"
-	"redislab/lab/internal/kinds"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/view"
-	"redislab/node/event"
+	"redislab/node/redis/event"
 )
 
 // findSentinelFailovers lists the failovers of every master that sentinels' logs mention.

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
+	"redislab/lab/evidence/carry"
 	"redislab/lab/evidence/internal/address"
-	"redislab/lab/internal/carry"
 	"redislab/lab/view"
 )
 

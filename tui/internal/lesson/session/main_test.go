@@ -1,0 +1,12 @@
+package session_test
+
+import (
+	"testing"
+
+	"redislab/node/testkit/testset"
+)
+
+func TestMain(m *testing.M) {
+	testset.OneThread()
+	m.Run()
+}
