@@ -87,7 +87,7 @@ func TestSymptomNeedsACauseInItsShard(t *testing.T) {
 	const replica = "10.0.0.2:6379> INFO\nrole:slave\nmaster_link_status:down\nmaster_port:6379\nmaster_host:"
 	for host, want := range map[string]string{"10.0.0.1": "save-failed", "10.0.0.9": ""} {
 		f := explain(t, files{"m": master + "rdb_last_bgsave_status:err", "r": replica + host}).Findings
-		if len(f) != 2 || f[1].Cause != want {
+		if len(f) != 2 || string(f[1].Cause) != want {
 			t.Errorf("a replica of %s: findings %+v, want two, and the cause %q", host, f, want)
 		}
 	}

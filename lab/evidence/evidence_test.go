@@ -49,7 +49,7 @@ func summary(r *evidence.Report) string {
 		parts = append(parts, strings.Join(strings.Fields(fmt.Sprint(f.Old, " ", f.Outcome, " ", f.New, " ", f.Rule)), " "))
 	}
 	for _, f := range r.Findings {
-		parts = append(parts, f.Kind)
+		parts = append(parts, string(f.Kind))
 	}
 	return strings.Join(parts, "; ")
 }

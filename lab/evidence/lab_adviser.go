@@ -24,7 +24,10 @@ type LabAdviser struct {
 }
 
 // subject is a kind of finding, and the ID of its main node.
-type subject struct{ kind, node string }
+type subject struct {
+	kind kinds.Kind
+	node string
+}
 
 // LabNode is what a lab knows of a node beyond its view.
 type LabNode struct {
@@ -104,10 +107,10 @@ func (a *LabAdviser) keepAdvice(n view.NodeView, worstFirst []Finding) {
 
 // Advise returns a repair that is shown to lose no data, or else one with its cost, or else a command to look with.
 // kind is that of a [Finding], and ids are the nodes that it is about, the main one first.
-func (a *LabAdviser) Advise(kind string, ids []string) Remedy {
-	r := a.lab.Advise(kinds.Kind(kind), ids)
+func (a *LabAdviser) Advise(kind kinds.Kind, ids []string) Remedy {
+	r := a.lab.Advise(kind, ids)
 	if r.NeedsAdvice {
-		advice := cmp.Or(say.Text(a.advice[subject{kind, cmp.Or(ids...)}]), rules.AdviceOn(kinds.Kind(kind)))
+		advice := cmp.Or(say.Text(a.advice[subject{kind, cmp.Or(ids...)}]), rules.AdviceOn(kind))
 		r.Hint, r.NeedsAdvice = sentence.Join(advice, r.Hint), false
 	}
 	return r

@@ -455,8 +455,10 @@ func (in incident) judge(r *evidence.Report, isComplete bool) (wrong, missing []
 		found[want] = found[want] || f.Old == want.Old && f.New == want.New && hasRule && (f.Outcome == evidence.Recovered) == want.IsBack
 	}
 	for _, f := range r.Findings {
-		isTrue := slices.Contains([]string{"unknown", "dead-sentinels", "failed-node", "unprotected-master", "cluster-down", "link-down", "tilt"}, f.Kind) ||
-			slices.ContainsFunc(in.Failovers, func(want trueFailover) bool { return in.allows(want, f.Kind) })
+		isTrue := slices.Contains([]string{
+			"unknown", "dead-sentinels", "failed-node", "unprotected-master", "cluster-down", "link-down", "tilt",
+		}, string(f.Kind)) ||
+			slices.ContainsFunc(in.Failovers, func(want trueFailover) bool { return in.allows(want, string(f.Kind)) })
 		switch f.Kind {
 		case "empty-restart", "emptied": // bringBack restarts a master that has no persistence
 			isTrue = slices.ContainsFunc(in.Failovers, func(want trueFailover) bool { return want.IsBack && want.Rule != "" })

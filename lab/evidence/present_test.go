@@ -151,7 +151,7 @@ func aboutNow(r *evidence.Report) []string {
 	}
 	losses := evidence.LossesOf(r)
 	for _, f := range r.Findings {
-		if f.Tense == evidence.Now && !slices.Contains(losses, f.Kind) {
+		if f.Tense == evidence.Now && !slices.Contains(losses, string(f.Kind)) {
 			lines = append(lines, fmt.Sprint(f.Kind, " ", f.Nodes[:min(1, len(f.Nodes))]))
 		}
 	}
@@ -187,7 +187,9 @@ func TestLogsAndFilesDontChangeThePresent(t *testing.T) {
 			hasStranger := slices.ContainsFunc(r.Nodes, func(n *evidence.Node) bool {
 				return len(n.Files) > 0 && !hasReplied(n)
 			})
-			isDoubtedLoss := func(f evidence.Finding) bool { return f.IsOpen && slices.Contains(evidence.LossesOf(r), f.Kind) }
+			isDoubtedLoss := func(f evidence.Finding) bool {
+				return f.IsOpen && slices.Contains(evidence.LossesOf(r), string(f.Kind))
+			}
 			hasDoubtedLoss := slices.ContainsFunc(r.Unknowns, isDoubtedLoss)
 			mayDoubt := (hasStranger || hasDoubtedLoss) && r.Verdict == verdict.NotJudged
 			mustAgree := d.IsHealthy && !mayDoubt || alone.Verdict == verdict.Failed

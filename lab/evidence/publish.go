@@ -84,9 +84,9 @@ func publishFailover(f Failover) Failover {
 
 func publishFinding(f rules.Finding) Finding {
 	published := Finding{
-		Kind: string(f.Kind), Tense: f.Tense, At: f.At, Text: Text(f.Text),
+		Kind: f.Kind, Tense: f.Tense, At: f.At, Text: Text(f.Text),
 		Evidence: append([]Quote{}, f.Evidence...), Fix: Text(f.Fix), Lesson: f.Lesson,
-		Cause: string(f.Cause), IsOver: f.IsOver, IsOpen: f.IsOpen, IsWipe: f.IsWipe(), failover: f.Failover,
+		Cause: f.Cause, IsOver: f.IsOver, IsOpen: f.IsOpen, IsWipe: f.IsWipe(), failover: f.Failover,
 	}
 	if f.Addr != "" {
 		published.Nodes = []string{f.Addr}

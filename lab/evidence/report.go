@@ -136,41 +136,27 @@ const (
 	Note   = rules.Note
 )
 
-// The kinds of finding that a watcher treats in a way of their own.
-const (
-	NeedsPassword  = string(kinds.NeedsPassword)  // nodes have refused its login
-	UnusedFile     = string(kinds.UnusedFile)     // a file has no node, for no known reason
-	Suspended      = string(kinds.Suspended)      // the system has stopped a node's process
-	RefusedCommand = string(kinds.RefusedCommand) // it holds only between two samples, although its reader may look later
-)
-
-// The kinds of a symptom.
-const (
-	Unexplained     = string(kinds.Unexplained)
-	UnexplainedLoss = string(kinds.UnexplainedLoss) // a lab's client misses acknowledged writes
-)
-
 // WithoutCause returns the text of a symptom that nothing explains.
 func WithoutCause(symptom Text) Text { return Text(rules.WithoutCause(say.Text(symptom))) }
 
 // Finding is a conclusion with the lines that support it.
 type Finding struct {
-	Kind     string    `json:"kind" anonymize:"no"` // a blocking rule, or one of the kinds in the manual
-	Tense    Tense     `json:"tense,omitempty" anonymize:"no"`
-	At       time.Time `json:"at,omitzero"` // when a log last showed it, on the timeline's clock
-	Text     Text      `json:"text"`
-	Evidence []Quote   `json:"evidence"`
-	Fix      Text      `json:"fix" anonymize:"no"`
-	Lesson   string    `json:"lesson,omitempty" anonymize:"no"` // the ID of the lesson that teaches it
+	Kind     kinds.Kind `json:"kind" anonymize:"no"` // a blocking rule, or one of the kinds in the manual
+	Tense    Tense      `json:"tense,omitempty" anonymize:"no"`
+	At       time.Time  `json:"at,omitzero"` // when a log last showed it, on the timeline's clock
+	Text     Text       `json:"text"`
+	Evidence []Quote    `json:"evidence"`
+	Fix      Text       `json:"fix" anonymize:"no"`
+	Lesson   string     `json:"lesson,omitempty" anonymize:"no"` // the ID of the lesson that teaches it
 
 	// Nodes are those that it is about, each by its address if that is known. Kind and the first of them identify it.
 	Nodes []string `json:"nodes,omitempty"`
 
 	Steps []Step `json:"steps,omitempty"` // what to do now, in order
 	// of a symptom: the Kind of the last finding before it that has no Cause
-	Cause  string `json:"cause,omitempty" anonymize:"no"`
-	IsOver bool   `json:"over,omitempty"` // it is past, and it lost no data
-	IsOpen bool   `json:"open,omitempty"` // of an unknown: it rules out a good verdict
+	Cause  kinds.Kind `json:"cause,omitempty" anonymize:"no"`
+	IsOver bool       `json:"over,omitempty"` // it is past, and it lost no data
+	IsOpen bool       `json:"open,omitempty"` // of an unknown: it rules out a good verdict
 
 	// IsWipe is true if the finding is current, and shows or suggests that a master restarted without its data.
 	// All current advice of its report then begins with [WipeWarning], unless a provider runs the servers.

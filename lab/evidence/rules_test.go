@@ -80,7 +80,7 @@ func TestUnknowns(t *testing.T) {
 	} {
 		got := false
 		for _, f := range explain(t, c.input).Unknowns {
-			got = got || f.Kind == c.kind && f.Fix.Zh != "" && len(f.Evidence) > 0
+			got = got || string(f.Kind) == c.kind && f.Fix.Zh != "" && len(f.Evidence) > 0
 		}
 		if got != c.want {
 			t.Errorf("%q: %s is %v, want %v", c.input, c.kind, got, c.want)

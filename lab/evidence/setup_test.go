@@ -74,7 +74,8 @@ func TestMistakesOfAFirstSetup(t *testing.T) {
 		"old keys":    {files{"a": lone(7001, "a", "db0:keys=1,expires=0")}, "unassigned-slots", "has keys"},
 	} {
 		r := explain(t, c.input)
-		if len(r.Findings) == 0 || r.Findings[0].Kind != c.kind || !strings.Contains(r.Findings[0].Text.En, c.says) || r.Verdict != verdict.Failed {
+		if len(r.Findings) == 0 || string(r.Findings[0].Kind) != c.kind ||
+			!strings.Contains(r.Findings[0].Text.En, c.says) || r.Verdict != verdict.Failed {
 			t.Errorf("%s: %v with %s, want %s first, saying %q\n%v", name, r.Verdict, tenses(r), c.kind, c.says, r.Summary.Happened)
 		}
 	}
@@ -107,7 +108,8 @@ func TestPractice(t *testing.T) {
 		}
 		r, err := in.Explain()
 		check(t, err)
-		if f := append(r.Findings, evidence.Finding{})[0]; f.Kind != c.kind || !strings.Contains(f.Fix.En, c.cure) || len(f.Steps) > 0 {
+		f := append(r.Findings, evidence.Finding{})[0]
+		if string(f.Kind) != c.kind || !strings.Contains(f.Fix.En, c.cure) || len(f.Steps) > 0 {
 			t.Errorf("%s with the cure %q and %d steps, want %s with %q and none", tenses(r), f.Fix.En, len(f.Steps), c.kind, c.cure)
 		}
 	}

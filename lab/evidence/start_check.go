@@ -11,6 +11,7 @@ import (
 	"redislab/lab/evidence/internal/rules"
 	"redislab/lab/evidence/internal/runbook"
 	"redislab/lab/evidence/internal/state"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 	"redislab/node/redis/confline"
 )
@@ -116,7 +117,7 @@ func (f *ConfigFile) AskIfStarted(names []string) Finding {
 			"哨兵的配置要用 `redis-sentinel` 或 `--sentinel` 启动，直接用 `redis-server` 会立即退出。配置文件不可写时，哨兵也会退出。")
 	}
 	return Finding{
-		Kind: UnusedFile, Tense: Latent, IsOpen: true, Lesson: "replication/start-all",
+		Kind: kinds.UnusedFile, Tense: Latent, IsOpen: true, Lesson: "replication/start-all",
 		Text: textf("None of your nodes runs with %s yet.", "你的节点中还没有使用 %s 运行的。", listed), Fix: fix,
 	}
 }

@@ -126,7 +126,7 @@ func TestPastesThatWereMisread(t *testing.T) {
 		r := explain(t, files{"stdin": c.paste})
 		got := r.Summary.Happened.En + r.Summary.Master.En
 		for _, f := range slices.Concat(r.Findings, r.Unknowns) {
-			got += " " + f.Kind + ": " + f.Text.En
+			got += " " + string(f.Kind) + ": " + f.Text.En
 		}
 		if !strings.Contains(got, c.want) || strings.Contains(got, c.wrong) {
 			t.Errorf("%s\ngot %q, want %q without %q", c.paste, got, c.want, c.wrong)

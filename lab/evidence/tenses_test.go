@@ -14,11 +14,11 @@ import (
 func tenses(r *evidence.Report) string {
 	var parts []string
 	for _, f := range r.Findings {
-		parts = append(parts, f.Kind+" "+string(f.Tense))
+		parts = append(parts, string(f.Kind)+" "+string(f.Tense))
 	}
 	for _, f := range r.Unknowns {
 		if f.IsOpen {
-			parts = append(parts, f.Kind+"?")
+			parts = append(parts, string(f.Kind)+"?")
 		}
 	}
 	return strings.Join(parts, "; ")

@@ -42,7 +42,7 @@ func TestRestartsBySamples(t *testing.T) {
 		r := evidence.Restart{Before: view.ParseInfo(infoOf(c.before)), After: view.ParseInfo(infoOf(c.after)),
 			Gap: time.Second, Log: strings.Split(expand(c.log), "\n")}
 		f, _ := r.Check("m")
-		if f.Kind != c.want || f.IsOpen != (c.want == "restarted-master") {
+		if string(f.Kind) != c.want || f.IsOpen != (c.want == "restarted-master") {
 			t.Errorf("%s: kind = %q, open: %t; want %q", c.name, f.Kind, f.IsOpen, c.want)
 		}
 	}
@@ -124,7 +124,7 @@ func TestAWatcherSettlesACrashAfterASave(t *testing.T) {
 		got := ""
 		for _, f := range slices.Concat(report.Findings, report.Unknowns) {
 			if f.IsWipe {
-				got += f.Kind
+				got += string(f.Kind)
 			}
 		}
 		if got != c.want {

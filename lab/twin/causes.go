@@ -21,14 +21,14 @@ func (o observation) causes() []evidence.Finding {
 		kinds.Unknown, kinds.Flushed, kinds.SharedHost, kinds.LoopbackAddress, kinds.Backlog, kinds.LostWrites,
 		kinds.UnresolvedName}
 	// the dead node is no longer the master
-	hasPromoted := slices.ContainsFunc(o.Findings, func(f evidence.Finding) bool { return kindOf(f) == kinds.NodeDown })
+	hasPromoted := slices.ContainsFunc(o.Findings, func(f evidence.Finding) bool { return f.Kind == kinds.NodeDown })
 	rank := func(f evidence.Finding) int {
 		switch {
-		case f.IsOpen && kindOf(f) != kinds.NoPassword:
+		case f.IsOpen && f.Kind != kinds.NoPassword:
 			return 3
-		case kindOf(f).IsOfClient(), kindOf(f) == kinds.LinkDown, kindOf(f) == kinds.SyncTimeout:
+		case f.Kind.IsOfClient(), f.Kind == kinds.LinkDown, f.Kind == kinds.SyncTimeout:
 			return 2
-		case slices.Contains(obvious, kindOf(f)), kindOf(f) == kinds.NoReplica && f.Tense == evidence.Latent && hasPromoted:
+		case slices.Contains(obvious, f.Kind), f.Kind == kinds.NoReplica && f.Tense == evidence.Latent && hasPromoted:
 			return 1
 		}
 		return 0
@@ -36,10 +36,10 @@ func (o observation) causes() []evidence.Finding {
 	var causes []evidence.Finding
 	for _, f := range slices.SortedStableFunc(slices.Values(o.Findings), func(x, y evidence.Finding) int { return rank(x) - rank(y) }) {
 		isRepeated := slices.ContainsFunc(causes, func(c evidence.Finding) bool { return c.Kind == f.Kind })
-		if f.IsOpen && kindOf(f) == kinds.LinkDown { // a master has lost a replica, which was the failure
+		if f.IsOpen && f.Kind == kinds.LinkDown { // a master has lost a replica, which was the failure
 			continue
 		}
-		if kindOf(f) == kinds.HostMemory || kindOf(f) == kinds.SlowFork || kindOf(f) == kinds.Fragmentation {
+		if f.Kind == kinds.HostMemory || f.Kind == kinds.SlowFork || f.Kind == kinds.Fragmentation {
 			// these are about the twin's machine
 			continue
 		}
@@ -79,11 +79,11 @@ func (t *Twin) withOwnCauses(f Failure) []evidence.Finding {
 	if alone := t.lacksReplicas(f); alone != nil {
 		return append(causes, alone...)
 	}
-	add := func(kind string, has func(*Node) bool, en, zh string, args ...any) {
+	add := func(kind kinds.Kind, has func(*Node) bool, en, zh string, args ...any) {
 		if nodes := lists.Filter(running(t.Nodes), has); len(nodes) > 0 {
 			causes = append(causes, evidence.Finding{Kind: kind, Text: evidence.Text(say.Textf(en, zh, append(args, listOf(nodes))...))})
 			f.Causes = lists.Filter(f.Causes, func(c evidence.Finding) bool {
-				return c.Kind != kind && kindOf(c) != kinds.Unknown && kindOf(c) != kinds.LostWrites
+				return c.Kind != kind && c.Kind != kinds.Unknown && c.Kind != kinds.LostWrites
 			})
 		}
 	}
@@ -98,7 +98,7 @@ func (t *Twin) withOwnCauses(f Failure) []evidence.Finding {
 	add("link-down", func(n *Node) bool { return n.State.IsUnlinked && slices.Contains(f.Nodes, n.Master) && !isRestart(f) },
 		"%s had no link to its master before the failure.", "%s 在故障之前就与主节点断开了。")
 	isCircle := slices.ContainsFunc(f.Causes, func(c evidence.Finding) bool {
-		return kindOf(c) == kinds.NoMaster || kindOf(c) == kinds.WrongMaster
+		return c.Kind == kinds.NoMaster || c.Kind == kinds.WrongMaster
 	})
 	add("wrong-master", func(n *Node) bool { return isCircle && t.DropsNames && isHit(n) && t.servesWrites(n) },
 		"The host name of %s didn't resolve while it was down. Sentinels then list it twice, and make it its own replica when they promote it.",
@@ -157,7 +157,7 @@ func (n *Node) hasSnapshot() bool {
 
 // whySlow names what the length of an outage depends on.
 func (t *Twin) whySlow(f Failure) evidence.Finding {
-	kind, name := "long-outage", t.timeoutName()
+	kind, name := kinds.Kind("long-outage"), t.timeoutName()
 	text := textf("A failover begins only after %s, which is %v.", "要等过了 %s（%v）才会开始故障转移。", name, t.longest(name, time.Millisecond))
 	if f.NeedsHealing {
 		kind, text = "isolated", textf("The client finds no master that takes writes until the network heals.", "网络恢复之前，客户端找不到可写的主节点。")

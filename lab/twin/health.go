@@ -21,7 +21,7 @@ func (b *builder) takeHealth() {
 	}
 	hasReplies := slices.ContainsFunc(b.members, func(n *original) bool { return n.HasReplied })
 	for _, f := range b.report.Unknowns {
-		isAnswered := kindOf(f) == kinds.SeveralMasters && b.Master != ""
+		isAnswered := f.Kind == kinds.SeveralMasters && b.Master != ""
 		decidesVerdict := b.report.Verdict == verdict.NotJudged
 		// The twin is compared with the other questions.
 		if hasReplies && f.IsOpen && isHarmless(f) && decidesVerdict && !isAnswered && b.concernsMembers(f) {

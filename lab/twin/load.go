@@ -79,7 +79,7 @@ func (b *builder) doubtUnread(paths []string, report *evidence.Report) {
 func Build(r *evidence.Report, o Options) (*Twin, error) { return newBuilder(o).buildFromReport(r) }
 
 func (b *builder) buildFromReport(r *evidence.Report) (*Twin, error) {
-	if f := lists.First(r.Unknowns, func(f evidence.Finding) bool { return kindOf(f) == kinds.Managed }); f.Kind != "" {
+	if f := lists.First(r.Unknowns, func(f evidence.Finding) bool { return f.Kind == kinds.Managed }); f.Kind != "" {
 		return nil, say.Errorf("a managed service has no twin. %s Test its own failover, and check it with `redislab collect` and `redislab explain`",
 			"托管服务没有孪生环境。%s请测试它自己的故障转移，并用 `redislab collect` 和 `redislab explain` 检查", say.Text(f.Text))
 	}

@@ -70,8 +70,6 @@ func claimsOf(nodes []*original, ids map[string]string, masterName string) map[c
 	return claims
 }
 
-func kindOf(f evidence.Finding) kinds.Kind { return kinds.Kind(f.Kind) }
-
 // harmlessKinds are findings of package evidence that trials judge themselves, or that are about lost data or the application.
 var harmlessKinds = []kinds.Kind{kinds.SharedHost, kinds.FewMasters, kinds.UnprotectedMaster, kinds.FailedNode,
 	kinds.NodeDown, kinds.NoEvidence, kinds.NoKeys, kinds.TooFewReplicas, kinds.Flushed,
@@ -87,17 +85,17 @@ var designKinds = []kinds.Kind{kinds.FewSentinels, kinds.SlowFailover, kinds.NoP
 func isHarmless(f evidence.Finding) bool {
 	// These may have gone to a sentinel, or show that a client doesn't follow failovers.
 	isOfNodes := slices.Contains([]kinds.Kind{kinds.ClientNoPerm, kinds.ClientWrongPass, kinds.ClientExecAbort,
-		kinds.ClientReadOnly, kinds.ClientMoved}, kindOf(f))
-	isOfServer := kindOf(f) == kinds.ClientMaxClients || kindOf(f) == kinds.ClientBusy // it refuses collect too
-	return !f.Tense.IsCurrent() || slices.Contains(harmlessKinds, kindOf(f)) ||
-		kindOf(f).IsOfClient() && !isOfNodes && !isOfServer
+		kinds.ClientReadOnly, kinds.ClientMoved}, f.Kind)
+	isOfServer := f.Kind == kinds.ClientMaxClients || f.Kind == kinds.ClientBusy // it refuses collect too
+	return !f.Tense.IsCurrent() || slices.Contains(harmlessKinds, f.Kind) ||
+		f.Kind.IsOfClient() && !isOfNodes && !isOfServer
 }
 
 // findingsOf includes the past, which in a trial is what the failure did.
 func findingsOf(r *evidence.Report) []evidence.Finding {
 	questions := lists.Filter(r.Unknowns, func(f evidence.Finding) bool { return f.IsOpen || f.Tense == evidence.Past })
 	return lists.Filter(slices.Concat(r.Findings, questions), func(f evidence.Finding) bool {
-		return !slices.Contains(designKinds, kindOf(f)) && (kindOf(f) != kinds.Evictions || f.Tense.IsCurrent())
+		return !slices.Contains(designKinds, f.Kind) && (f.Kind != kinds.Evictions || f.Tense.IsCurrent())
 	})
 }
 
@@ -303,7 +301,7 @@ func (t *Twin) differences(seen observation, hasFailed bool) []evidence.Text {
 			if !hasFailed {
 				texts = append(texts, f.Text)
 			}
-		} else if kindOf(f) == kinds.PartialList {
+		} else if f.Kind == kinds.PartialList {
 			texts = append(texts, f.Text)
 		} else if seen.lacks(f) {
 			texts = append(texts, textf("Only the input shows [%s]: %s", "只有输入里出现 [%s]：%s", f.Kind, say.Text(f.Text)))

@@ -40,7 +40,7 @@ func (w *watched) drawsOnce(kinds ...string) {
 		w.t.Fatalf("groups = %+v, want one of %d nodes", w.shot.Groups, len(w.lab.Nodes()))
 	}
 	for _, p := range w.shot.Groups[0].Problems {
-		if !slices.Contains(kinds, p.Kind) {
+		if !slices.Contains(kinds, string(p.Kind)) {
 			w.t.Errorf("problem %s: %s; want only %s", p.Kind, p.Text.En, strings.Join(kinds, ", "))
 		}
 	}

@@ -105,7 +105,7 @@ func (r *Reporter) factsOf(s *Snapshot) (facts []fact) {
 			Text: say.Textf("Nothing listens at %s yet.", "%s 上还没有节点在监听。", s.Waiting[0])})
 	}
 	for _, p := range problems {
-		c := Change{Type: "problem", ID: p.ID, Kind: p.Kind, Tense: p.Tense,
+		c := Change{Type: "problem", ID: p.ID, Kind: string(p.Kind), Tense: p.Tense,
 			Text: p.Text.In(r.Lang), Cure: p.Cure.In(r.Lang), Lesson: p.Lesson}
 		if p.IsQuestion {
 			c.Type = "question"

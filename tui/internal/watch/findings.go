@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"redislab/lab/evidence"
+	"redislab/lab/evidence/kinds"
 	"redislab/tui/internal/watch/judging"
 )
 
@@ -113,7 +113,7 @@ func (g *group) missingSubjects(p Problem, v verdict) []*node {
 
 // whyEnded returns the reason why the rules no longer find it, or "" if they may only lack a reply.
 func (f *finding) whyEnded(v verdict) Reason {
-	if f.Kind == evidence.RefusedCommand { // it was an event, so nothing can still be wrong
+	if f.Kind == kinds.RefusedCommand { // it was an event, so nothing can still be wrong
 		return Refuted
 	}
 	reason := Refuted
@@ -145,7 +145,7 @@ func (f *finding) awaitsReply() bool {
 }
 
 // absenceKinds are the findings that say no more than that a node doesn't answer.
-var absenceKinds = []string{evidence.Suspended, "stalled", "node-down", "failed-node"}
+var absenceKinds = []kinds.Kind{kinds.Suspended, kinds.Stalled, kinds.NodeDown, kinds.FailedNode}
 
 // endsWithFailover reports whether a finding was about a dead master's place, which a successor has taken.
 func (f *finding) endsWithFailover(n *node) bool {

@@ -6,19 +6,20 @@ import (
 
 	"redislab/lab/collect"
 	"redislab/lab/evidence"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
 
 // outageKind is the kind of an outage, and of no other problem.
-const outageKind = "master-down"
+const outageKind = kinds.MasterDown
 
 // IsOutage reports whether the problem is that a shard or a replicated group has no master.
 func (p Problem) IsOutage() bool { return p.Kind == outageKind }
 
 // diagnosis is what the rules add to an outage.
 type diagnosis struct {
-	causeKind  string // "" if they know no cause
+	causeKind  kinds.Kind // "" if they know no cause
 	causeNodes []string
 	quotes     []string
 	steps      []evidence.Step
@@ -40,7 +41,7 @@ func (g *group) diagnose(problems []Problem) (others []Problem) {
 		}
 		p.IsSymptom = p.IsSymptom && !lacksCause
 		if p.IsOutage() { // nothing has shown that a master ever ran there
-			p.Kind, p.IsQuestion = "not-collected", true
+			p.Kind, p.IsQuestion = kinds.NotCollected, true
 		}
 		if !isRepeat {
 			others = append(others, p)
@@ -51,7 +52,7 @@ func (g *group) diagnose(problems []Problem) (others []Problem) {
 
 // saysOnlyDown reports whether a finding says no more about a master than its outage does.
 func saysOnlyDown(p Problem) bool {
-	return slices.Contains([]string{outageKind, "unknown", "loading", evidence.Unexplained}, p.Kind)
+	return slices.Contains([]kinds.Kind{outageKind, kinds.Unknown, kinds.Loading, kinds.Unexplained}, p.Kind)
 }
 
 func (o *outage) isSubjectOf(p Problem) bool {
@@ -59,8 +60,10 @@ func (o *outage) isSubjectOf(p Problem) bool {
 }
 
 // linkKinds are the findings about a replica's link. No repair of a link brings a master back.
-var linkKinds = []string{"link-down", "link-flaps", "replica-auth", "buffer-limit", "sync-timeout", "backlog",
-	"resync-loop"}
+var linkKinds = []kinds.Kind{
+	kinds.LinkDown, kinds.LinkFlaps, kinds.ReplicaAuth, kinds.BufferLimit, kinds.SyncTimeout, kinds.Backlog,
+	kinds.ResyncLoop,
+}
 
 func (o *outage) diagnosisIn(problems []Problem) (d diagnosis) {
 	var root Problem
@@ -74,7 +77,7 @@ func (o *outage) diagnosisIn(problems []Problem) (d diagnosis) {
 		if saysOnlyDown(p) {
 			d.quotes, d.steps = p.Quotes, p.Steps
 		}
-		isEffect := saysOnlyDown(root) || slices.Contains(linkKinds, root.Kind) || root.Kind == "node-down"
+		isEffect := saysOnlyDown(root) || slices.Contains(linkKinds, root.Kind) || root.Kind == kinds.NodeDown
 		isOfOtherMaster := slices.ContainsFunc(o.members, func(n *node) bool {
 			return n != o.master && n.answersAsMaster() && n.isAt(cmp.Or(root.Nodes...))
 		})

@@ -71,7 +71,7 @@ func TestDeadMasterOutranksTheLoginThatItRefused(t *testing.T) {
 		w.tellsOfOutages("refuted")
 		var got []string
 		for _, p := range w.shot.Groups[0].Problems {
-			got = append(got, p.Kind)
+			got = append(got, string(p.Kind))
 		}
 		if slices.Index(got, "link-down") != 0 || !slices.Contains(got, "replica-auth") {
 			t.Errorf("problems = %q, want link-down first, and replica-auth still open", got)

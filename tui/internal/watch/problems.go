@@ -7,6 +7,7 @@ import (
 
 	"redislab/lab/collect"
 	"redislab/lab/evidence"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/tui/internal/watch/judging"
@@ -141,7 +142,10 @@ func withStartWarning(advice say.Text) say.Text {
 }
 
 // endedBySync are the kinds of findings that hold until a replica has its first snapshot.
-var endedBySync = []string{"link-down", "syncing", "empty-replica", "replica-auth", "no-replica", "min-replicas", "too-few-replicas"}
+var endedBySync = []kinds.Kind{
+	kinds.LinkDown, kinds.Syncing, kinds.EmptyReplica, kinds.ReplicaAuth, kinds.NoReplica, kinds.MinReplicas,
+	kinds.TooFewReplicas,
+}
 
 // awaitsSync reports whether a sync that is running may end a finding. It may also fail.
 func (g *group) awaitsSync(f *finding) bool {
@@ -178,7 +182,7 @@ func (g *group) problems(now time.Time) (shown []Problem, isAll bool) {
 	wipes := g.wipeProblems()
 	hasUrgent := len(wipes) > 0 || slices.ContainsFunc(g.outages, (*outage).isReported)
 	for i, f := range g.found {
-		mayWait := f.IsQuestion && f.Kind != evidence.NeedsPassword && !f.suspectsWipe
+		mayWait := f.IsQuestion && f.Kind != kinds.NeedsPassword && !f.suspectsWipe
 		isMinor := mayWait && (i > 0 || hasUrgent)
 		if (isMinor || awaitsUrgent) && !f.IsShown {
 			continue
@@ -190,7 +194,7 @@ func (g *group) problems(now time.Time) (shown []Problem, isAll bool) {
 		case !f.IsShown:
 		case mayEndSoon:
 			shown = append(shown, withAdviceToWait(f.Problem))
-		case f.Kind == evidence.RefusedCommand: // the learner has just typed it
+		case f.Kind == kinds.RefusedCommand: // the learner has just typed it
 			shown = slices.Insert(shown, 0, f.Problem)
 		default:
 			shown = append(shown, f.Problem)

@@ -8,6 +8,7 @@ import (
 	"redislab/lab/base/secret"
 	"redislab/lab/collect"
 	"redislab/lab/evidence"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
@@ -71,7 +72,7 @@ type Node struct {
 // Problem is a finding that still holds, or a question that the rules leave open.
 type Problem struct {
 	ID         int // it stays the same for as long as the problem lasts
-	Kind       string
+	Kind       kinds.Kind
 	Nodes      []string  // that it is about; may be empty
 	LastSeen   time.Time // if it is no longer seen, because a node that showed it doesn't answer
 	Tense      evidence.Tense
@@ -121,7 +122,7 @@ type Suggestion struct {
 // markAsSpare is for nodes in cluster mode beside a cluster that works. That they serve no slots hurts nobody now.
 func (g *Group) markAsSpare() {
 	for i, p := range g.Problems {
-		if p.Kind == "unassigned-slots" {
+		if p.Kind == kinds.UnassignedSlots {
 			g.Problems[i].Tense = evidence.Latent
 		}
 	}

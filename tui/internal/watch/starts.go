@@ -13,6 +13,7 @@ import (
 	"redislab/lab/backend"
 	"redislab/lab/collect"
 	"redislab/lab/evidence"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/node/redis/version"
@@ -293,7 +294,7 @@ func lastFailedStart(path string, f *logFile, running []Process) (_ startKey, pi
 
 // withLogName tells a failed start. If the log's own line names the port or the file, that says more than the finding.
 func withLogName(p Problem, name string) Problem {
-	if (p.Kind == "cant-listen" || p.Kind == "no-access") && len(p.Quotes) > 0 {
+	if (p.Kind == kinds.CantListen || p.Kind == kinds.NoAccess) && len(p.Quotes) > 0 {
 		p.Text = say.Textf("`%s`", "`%s`", p.Quotes[0])
 	}
 	p.Text.En = "A node exited at once, says " + name + ": " + p.Text.En

@@ -8,14 +8,16 @@ import (
 
 	"redislab/lab/collect"
 	"redislab/lab/evidence"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 	"redislab/tui/internal/ui/widget"
 )
 
 // echo is a finding of the rules that only repeats a wipe. Logs keep showing it after the wipe is dismissed.
 type echo struct {
-	kind, node string
-	loggedAt   time.Time
+	kind     kinds.Kind
+	node     string
+	loggedAt time.Time
 }
 
 // isWiped reports whether a node has a wipe that hasn't ended.

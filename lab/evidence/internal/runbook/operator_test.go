@@ -238,8 +238,8 @@ func (o *operator) follow(kind string) (erases string) {
 	report, isFound := o.explain(), false
 	for _, f := range slices.Concat(report.Findings, report.Unknowns) {
 		o.Logf("[%s<%s] %s", f.Kind, f.Cause, f.Text)
-		isFound = isFound || f.Kind == kind
-		if strings.HasPrefix(f.Kind, "client-") && f.Kind != kind { // their steps only read
+		isFound = isFound || string(f.Kind) == kind
+		if strings.HasPrefix(string(f.Kind), "client-") && string(f.Kind) != kind { // their steps only read
 			continue
 		}
 		for _, s := range f.Steps {

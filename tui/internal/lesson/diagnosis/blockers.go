@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/node/redis/event"
@@ -15,11 +16,13 @@ import (
 
 // failoverKinds are the findings that say why a master hasn't been replaced. The rules take them from logs, which show
 // the last attempt. The view shows the present.
-var failoverKinds = []Kind{NoQuorum, NotAgreed, NoMajority, NoReplica, OldData, Election, Cooldown, Tilt, Promotion,
-	OpenFailover, MasterDown}
+var failoverKinds = []kinds.Kind{
+	kinds.NoQuorum, kinds.NotAgreed, kinds.NoMajority, kinds.NoReplica, kinds.OldData, kinds.Election,
+	kinds.Cooldown, kinds.Tilt, kinds.Promotion, kinds.Unknown, kinds.MasterDown,
+}
 
 // refusals are the findings that say why nodes that run don't count for each other.
-var refusals = []Kind{MissingPermission, SentinelAuth, "absent-sentinel", CopiedID}
+var refusals = []kinds.Kind{kinds.MissingPermission, kinds.SentinelAuth, kinds.AbsentSentinel, kinds.CopiedID}
 
 // withBlockers puts the view's reason in place of the findings about each lost master's failover.
 func (k *look) withBlockers(causes []Cause) []Cause {
@@ -27,7 +30,7 @@ func (k *look) withBlockers(causes []Cause) []Cause {
 	lacksSentinels := len(k.lab.Sentinels()) > 0 && !k.hasSentinel() // so the view may have no suspect
 	for _, c := range causes {
 		isListed := func(s view.Suspect) bool { return s.Node == c.Nodes[0] }
-		if c.Kind == MasterDown && lacksSentinels && !slices.ContainsFunc(suspects, isListed) {
+		if c.Kind == kinds.MasterDown && lacksSentinels && !slices.ContainsFunc(suspects, isListed) {
 			suspects = append(suspects, view.Suspect{Node: c.Nodes[0], Name: lab.MyMaster, Condition: view.ConditionDown})
 		}
 	}
@@ -37,11 +40,12 @@ func (k *look) withBlockers(causes []Cause) []Cause {
 		}
 		c, place := k.blockerOf(s), -1
 		for i, o := range slices.Backward(causes) {
-			isSame := cmp.Or(o.Nodes...) == s.Node || o.Kind == Tilt && c.Kind == Tilt
+			isSame := cmp.Or(o.Nodes...) == s.Node || o.Kind == kinds.Tilt && c.Kind == kinds.Tilt
 			if !slices.Contains(failoverKinds, o.Kind) || !isSame {
 				continue
 			}
-			if o.Kind == Promotion && slices.Contains([]Kind{MasterDown, Cooldown, Election}, c.Kind) {
+			isWaiting := slices.Contains([]kinds.Kind{kinds.MasterDown, kinds.Cooldown, kinds.Election}, c.Kind)
+			if o.Kind == kinds.Promotion && isWaiting {
 				c.Kind, c.Summary, c.Evidence = o.Kind, o.Summary, nil // the next attempt will end the same way
 			}
 			if o.Kind == c.Kind || len(c.Evidence) == 0 && k.view.Node(s.Node).Answers() {
@@ -50,20 +54,20 @@ func (k *look) withBlockers(causes []Cause) []Cause {
 			c.IsSymptom, place, causes = o.IsSymptom, i, slices.Delete(causes, i, i+1)
 		}
 		refusal := slices.IndexFunc(causes, func(o Cause) bool { return !o.IsSymptom && slices.Contains(refusals, o.Kind) })
-		if refusal >= 0 && slices.Contains([]Kind{NotAgreed, NoMajority, NoQuorum}, c.Kind) {
+		if refusal >= 0 && slices.Contains([]kinds.Kind{kinds.NotAgreed, kinds.NoMajority, kinds.NoQuorum}, c.Kind) {
 			place, c.IsSymptom, causes[refusal].IsRisk = refusal+1, true, false
 		}
 		if place < 0 { // behind the master's own trouble, such as a pause
 			place = 1 + slices.IndexFunc(causes, func(o Cause) bool {
-				return c.Kind == MasterDown && !o.IsSymptom && !o.IsRisk && !o.IsLoss && cmp.Or(o.Nodes...) == s.Node
+				return c.Kind == kinds.MasterDown && !o.IsSymptom && !o.IsRisk && !o.IsLoss && cmp.Or(o.Nodes...) == s.Node
 			})
 			c.IsSymptom = place > 0
 		}
 		causes = slices.Insert(causes, place, c)
 	}
 	return slices.DeleteFunc(withoutLinksToLostMasters(causes), func(c Cause) bool {
-		isOver := slices.Contains([]Kind{OpenFailover, Election, Cooldown}, c.Kind)
-		isMistaken := c.IsSymptom && !c.IsRisk && c.Kind != Tilt && k.view.Node(cmp.Or(c.Nodes...)).Answers()
+		isOver := slices.Contains([]kinds.Kind{kinds.Unknown, kinds.Election, kinds.Cooldown}, c.Kind)
+		isMistaken := c.IsSymptom && !c.IsRisk && c.Kind != kinds.Tilt && k.view.Node(cmp.Or(c.Nodes...)).Answers()
 		return c.Blocks == "" && slices.Contains(failoverKinds, c.Kind) && (isOver || isMistaken)
 	})
 }
@@ -73,7 +77,7 @@ func withoutLinksToLostMasters(all []Cause) (kept []Cause) {
 	for i, c := range all {
 		isItsMaster := func(o Cause) bool { return slices.Contains(c.Nodes, o.Blocks) }
 		hasSymptom := i+1 < len(all) && all[i+1].IsSymptom
-		if c.Kind != LinkDown || c.IsSymptom || hasSymptom || !slices.ContainsFunc(all, isItsMaster) {
+		if c.Kind != kinds.LinkDown || c.IsSymptom || hasSymptom || !slices.ContainsFunc(all, isItsMaster) {
 			kept = append(kept, c)
 		}
 	}
@@ -112,7 +116,7 @@ func awaitsInfo(r why.Reason) bool {
 // blockerOf says why a lost master hasn't been replaced.
 func (k *look) blockerOf(s view.Suspect) Cause {
 	node, r := k.reasonOf(s)
-	c := Cause{Kind: Kind(r.Rule), Nodes: []string{s.Node}, Blocks: s.Node}
+	c := Cause{Kind: kinds.Kind(r.Rule), Nodes: []string{s.Node}, Blocks: s.Node}
 	const longTimeout = 10 * time.Second
 	state := say.Textf("%s is down", "%s 已下线", s.Node)
 	switch {
@@ -129,10 +133,10 @@ func (k *look) blockerOf(s view.Suspect) Cause {
 	abort, hasAborted := k.lastAbort(s.Name, r.Since)
 	switch {
 	case s.Name != "" && !k.hasSentinel():
-		c.Kind, c.Summary = NoMajority, say.Textf("%s, and no sentinel responds, so there is no failover.",
+		c.Kind, c.Summary = kinds.NoMajority, say.Textf("%s, and no sentinel responds, so there is no failover.",
 			"%s，哨兵也都没有响应，所以不会有故障转移。", state)
 	case hasUnsynced && !r.IsObstacle() && r.Rule != why.RuleNotAgreed:
-		c.Kind, c.Nodes, c.Evidence = EmptyReplica, append(c.Nodes, unsynced.Nodes[0]), unsynced.Evidence
+		c.Kind, c.Nodes, c.Evidence = kinds.EmptyReplica, append(c.Nodes, unsynced.Nodes[0]), unsynced.Evidence
 		c.Summary = say.Textf("%s. %s", "%s。%s", state, unsynced.Summary)
 	case r.Rule == why.RuleOldData:
 		c.Summary = say.Textf("%s. %s.", "%s。%s。", state, spokenBy(node, r.Parts[0]))
@@ -141,11 +145,11 @@ func (k *look) blockerOf(s view.Suspect) Cause {
 		if s.Name == "" {
 			setting = "cluster-node-timeout"
 		}
-		c.Kind, c.Summary = MasterDown, say.Textf("%s, but a failover begins only after %s of silence (%s).",
+		c.Kind, c.Summary = kinds.MasterDown, say.Textf("%s, but a failover begins only after %s of silence (%s).",
 			"%s，但要等它 %s 没有响应才会开始故障转移（%s）。", state, r.Until.Sub(r.Since).Round(time.Second), setting)
 	case s.Leader != "", r.Rule == "", r.Rule == why.RuleNotDown, r.Rule == why.RuleInProgress,
 		r.Rule == why.RuleNotAgreed && s.Name == "": // a cluster's reports take a moment to spread
-		c.Kind, c.Summary = MasterDown, say.Textf("%s, and no replica has taken over yet.", "%s，还没有从节点接替它。", state)
+		c.Kind, c.Summary = kinds.MasterDown, say.Textf("%s, and no replica has taken over yet.", "%s，还没有从节点接替它。", state)
 	case r.Rule == why.RuleNoReplica && len(r.Parts) > 1 && r.Parts[1].Code == why.NoneKnown:
 		c.Summary = say.Textf("%s, and %s knows of no replica that could take over.", "%s，而 %s 不知道有任何从节点能接替它。",
 			state, node)
@@ -164,7 +168,7 @@ func (k *look) blockerOf(s view.Suspect) Cause {
 	default:
 		c.Summary = say.Textf("%s, and hasn't been replaced yet. %s.", "%s，还没有被替换。%s。", state, spokenBy(node, r.Parts[0]))
 	}
-	if c.Kind == NoReplica && k.view.Node(node).Cluster != nil && k.settings(node)[fullCoverage] == "yes" {
+	if c.Kind == kinds.NoReplica && k.view.Node(node).Cluster != nil && k.settings(node)[fullCoverage] == "yes" {
 		c.Summary = say.Textf("%s All shards stop (%s).", "%s所有分片都会停止服务（%s）。", c.Summary, fullCoverage)
 	}
 	return c
@@ -196,7 +200,7 @@ const fullCoverage = "cluster-require-full-coverage"
 // unsyncedSuccessor returns the finding that a master's successor would be a replica that has never synced.
 func (k *look) unsyncedSuccessor(master string) (Cause, bool) {
 	for _, f := range k.findings {
-		if Kind(f.Kind) != EmptyReplica || !f.Tense.IsCurrent() {
+		if f.Kind != kinds.EmptyReplica || !f.Tense.IsCurrent() {
 			continue
 		}
 		if c := k.causeOf(f); len(c.Nodes) == 2 && c.Nodes[1] == master {

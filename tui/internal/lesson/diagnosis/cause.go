@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strings"
 
-	"redislab/lab/evidence"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/tui/internal/ui/widget"
@@ -12,7 +12,7 @@ import (
 
 // Cause is something that is wrong in a lab, or that has lost data there.
 type Cause struct {
-	Kind     Kind
+	Kind     kinds.Kind
 	Nodes    []string // the IDs of the nodes that it is about, the main one first
 	Summary  say.Text // it fits in SummaryLines of SummaryWidth
 	Evidence []Evidence
@@ -35,58 +35,6 @@ type Evidence struct {
 	Command string // whose reply has the line, such as "INFO replication"; "" for a line of the node's log
 	Line    string // without a log's prefix and time
 }
-
-// Kind is the kind of a finding of package evidence. The constants are those that this package treats in a way of
-// their own.
-type Kind string
-
-// The kinds.
-const (
-	NoQuorum   Kind = view.RuleNoQuorum
-	NotAgreed  Kind = view.RuleNotAgreed
-	NoMajority Kind = view.RuleNoMajority
-	NoReplica  Kind = view.RuleNoReplica
-	OldData    Kind = view.RuleOldData
-	Election   Kind = view.RuleElection
-	Cooldown   Kind = view.RuleCooldown
-	Promotion  Kind = "promotion"
-	Tilt       Kind = view.RuleTilt
-
-	MasterDown    Kind = "master-down"
-	NodeDown      Kind = "node-down"
-	FailedNode    Kind = "failed-node"
-	DeadSentinels Kind = "dead-sentinels"
-	OpenFailover  Kind = "unknown"
-	LinkDown      Kind = "link-down"
-	ReplicaAuth   Kind = "replica-auth"
-	SentinelAuth  Kind = "sentinel-auth"
-	EmptyReplica  Kind = "empty-replica"
-	BufferLimit   Kind = "buffer-limit"
-	SyncTimeout   Kind = "sync-timeout"
-	OpenSlot      Kind = "open-slot"
-	OutOfMemory   Kind = "out-of-memory"
-	HostMemory    Kind = "host-memory"
-	Unprotected   Kind = "unprotected-master"
-
-	ClientUnreachable Kind = "client-unreachable"
-	ClientRefused     Kind = "client-refused"
-	CopiedID          Kind = "copied-id"
-	NeedsPassword     Kind = "needs-password"
-	BadConfig         Kind = "bad-config"
-	MissingPermission Kind = "missing-permission"
-
-	EmptyRestart    Kind = "empty-restart"
-	OldSnapshot     Kind = "old-snapshot"
-	RestartedMaster Kind = "restarted-master"
-	Emptied         Kind = "emptied"
-	StalePromotion  Kind = "stale-promotion"
-	LostWrites      Kind = "lost-writes"
-	Evictions       Kind = "evictions"
-	AOFTruncated    Kind = "aof-truncated"
-
-	Unexplained     = Kind(evidence.Unexplained)
-	UnexplainedLoss = Kind(evidence.UnexplainedLoss)
-)
 
 var (
 	addrPattern     = regexp.MustCompile(`[\w.-]+:\d+`)

@@ -6,11 +6,12 @@ import (
 	"runtime"
 	"strings"
 
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 )
 
 // ownBug is the kind of the cause that stands in for a diagnosis that has panicked.
-const ownBug Kind = "own-bug"
+const ownBug kinds.Kind = "own-bug"
 
 var ownBugSummary = say.Textf("The lab's diagnosis has failed, so look at the nodes yourself. They keep running.",
 	"实验环境的诊断出错了，请自行查看各节点。节点仍在运行。")

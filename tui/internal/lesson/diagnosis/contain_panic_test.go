@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/inproc"
 	"redislab/lab/view"
 	"redislab/tui/internal/lesson/diagnosis"
@@ -30,7 +31,7 @@ func TestPanicBecomesACauseInTheProgram(t *testing.T) {
 			time.Sleep(time.Second)
 			causes = d.Diagnose(t.Context(), l, l.View(t.Context()), 0)
 		}
-		if len(causes) == 0 || causes[0].Kind != diagnosis.MasterDown {
+		if len(causes) == 0 || causes[0].Kind != kinds.MasterDown {
 			t.Errorf("causes after the panic = %s, want the dead master", describe(causes))
 		}
 	})

@@ -7,11 +7,12 @@ import (
 	"testing"
 	"time"
 
+	"redislab/lab/evidence/kinds"
 	"redislab/node/testkit/testset"
 	"redislab/tui/internal/lesson/diagnosis"
 )
 
-func has(kind diagnosis.Kind) func([]diagnosis.Cause) bool {
+func has(kind kinds.Kind) func([]diagnosis.Cause) bool {
 	return func(causes []diagnosis.Cause) bool {
 		return slices.ContainsFunc(causes, func(c diagnosis.Cause) bool { return c.Kind == kind })
 	}
@@ -25,9 +26,9 @@ func TestSharedSentinelIDGoesOnceCured(t *testing.T) {
 	test := func(p patient) {
 		setID(p, "sentinel-1", "a")
 		setID(p, "sentinel-2", "a")
-		p.await("a shared ID", has(diagnosis.CopiedID))
+		p.await("a shared ID", has(kinds.CopiedID))
 		setID(p, "sentinel-2", "b")
-		p.await("no shared ID", func(causes []diagnosis.Cause) bool { return !has(diagnosis.CopiedID)(causes) })
+		p.await("no shared ID", func(causes []diagnosis.Cause) bool { return !has(kinds.CopiedID)(causes) })
 	}
 	t.Run("simulated", func(t *testing.T) { simulate(t, playground(t, "sentinel"), test) })
 	t.Run("real Redis", func(t *testing.T) { // its log has a process ID for each start
@@ -39,7 +40,7 @@ func TestSharedSentinelIDGoesOnceCured(t *testing.T) {
 func TestEmptyRestartQuotesTheStartAndNamesTheReplica(t *testing.T) {
 	simulate(t, playground(t, "one-to-one"), func(p patient) {
 		p.during(func() { p.do("wait 2s", "kill node-1", "restart node-1") }, 0, nil)
-		causes := p.await("an emptied replica", has(diagnosis.Emptied))
+		causes := p.await("an emptied replica", has(kinds.Emptied))
 		if line := causes[0].Evidence[0].Line; first(causes) != "empty-restart node-1" || !strings.Contains(line, "started") {
 			p.t.Errorf("want an empty restart that quotes the start, got:%s", describe(causes))
 		}
@@ -67,7 +68,7 @@ func TestMistypedUserExplainsNoCutLink(t *testing.T) {
 		_, _ = p.sendTo(p.t.Context(), "node-1", "AUTH typo x") // it is refused
 		causes := p.await("a refused login", has("users-differ"))
 		i := slices.IndexFunc(causes, func(c diagnosis.Cause) bool { return c.Kind == "users-differ" })
-		if i+1 < len(causes) && causes[i+1].IsSymptom && causes[i+1].Kind == diagnosis.LinkDown {
+		if i+1 < len(causes) && causes[i+1].IsSymptom && causes[i+1].Kind == kinds.LinkDown {
 			p.t.Errorf("the login explains the link:%s", describe(causes))
 		}
 	})

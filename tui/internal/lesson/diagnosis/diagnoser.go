@@ -21,6 +21,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/evidence"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/view"
 	"redislab/tui/internal/watch/judging"
 )
@@ -155,17 +156,17 @@ func (d *Diagnoser) take(causes []Cause, now time.Time, isRepeat bool) {
 }
 
 // isEvent reports whether a cause stays once it is shown. An unexplained loss gives way to its cause.
-func (c Cause) isEvent() bool { return c.IsLoss && c.Kind != UnexplainedLoss }
+func (c Cause) isEvent() bool { return c.IsLoss && c.Kind != kinds.UnexplainedLoss }
 
 // identity is the same for as long as a cause with the same node goes on.
-func (c Cause) identity() string {
+func (c Cause) identity() kinds.Kind {
 	switch {
 	case c.Blocks != "": // its reason changes as the failover goes on
-		return string(OpenFailover)
-	case c.Kind == OpenSlot: // a reshard always has some slot open, but never the same one for long
-		return c.Summary.En
+		return kinds.Unknown
+	case c.Kind == kinds.OpenSlot: // a reshard always has some slot open, but never the same one for long
+		return kinds.Kind(c.Summary.En)
 	}
-	return string(c.Kind)
+	return c.Kind
 }
 
 // shown holds a symptom back until its cause has settled too.

@@ -116,7 +116,7 @@ func (e *allClearExam) explain(r *run) {
 	}
 	e.explained = report
 	for _, f := range slices.Concat(report.Findings, report.Unknowns) {
-		e.kinds[f.Kind] = e.kinds[f.Kind] || f.Tense.IsCurrent()
+		e.kinds[string(f.Kind)] = e.kinds[string(f.Kind)] || f.Tense.IsCurrent()
 	}
 	if report.Verdict == verdict.Passed {
 		e.Errorf("explain passes after %v without writes: %v", r.Lab().WriteLoad().Without, r.Lab().WriteLoad().Errors)

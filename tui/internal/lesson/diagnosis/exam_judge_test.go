@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/view"
 	"redislab/lab/view/rule"
 	"redislab/node/redis/event"
@@ -25,7 +26,7 @@ type claim struct {
 }
 
 // states say when a finding about the present is true. It must have been so within cureTime.
-var states = map[diagnosis.Kind]func(claim) bool{
+var states = map[kinds.Kind]func(claim) bool{
 	"suspended":      func(c claim) bool { return c.n.State == view.StatePaused },
 	"stalled":        func(c claim) bool { return c.n.isUp() && (!c.isResponsive(c.n) || c.waitsInMigrate(c.n)) },
 	"slow-disk":      func(c claim) bool { return c.Damage[c.n.id].Disk.Slow > 0 },
@@ -100,7 +101,7 @@ var states = map[diagnosis.Kind]func(claim) bool{
 }
 
 // pastEvents say when a finding about the past is true. They are judged when they appear.
-var pastEvents = map[diagnosis.Kind]func(claim) bool{
+var pastEvents = map[kinds.Kind]func(claim) bool{
 	"empty-restart":    claim.hasRestartedWithLess,
 	"old-snapshot":     claim.hasRestartedWithLess,
 	"restarted-master": claim.hasRestartedWithLess,

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"redislab/tui/internal/lesson/diagnosis"
+	"redislab/lab/evidence/kinds"
 )
 
 // rejection is a reason to fail the exam.
@@ -33,7 +33,7 @@ const passingPercent = 95
 type score struct {
 	findings int
 	rejected map[rejection]int
-	unjudged map[diagnosis.Kind]int
+	unjudged map[kinds.Kind]int
 
 	repairs, cures   int
 	tabCures         int // harmless cures on tab
@@ -44,7 +44,7 @@ type score struct {
 }
 
 func newScore() *score {
-	return &score{rejected: map[rejection]int{}, unjudged: map[diagnosis.Kind]int{}}
+	return &score{rejected: map[rejection]int{}, unjudged: map[kinds.Kind]int{}}
 }
 
 func (s *score) String() string {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"redislab/lab/evidence"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
@@ -38,7 +39,7 @@ func clientOf(v view.View) (c evidence.Client) {
 }
 
 func isSymptom(f evidence.Finding) bool {
-	return Kind(f.Kind) == Unexplained || Kind(f.Kind) == UnexplainedLoss
+	return f.Kind == kinds.Unexplained || f.Kind == kinds.UnexplainedLoss
 }
 
 // unexplained returns the first symptom of trouble, and that of a loss, for which no cause was found.
@@ -51,7 +52,7 @@ func (k *look) unexplained(found []Cause) (causes []Cause) {
 	for _, f := range k.report.Symptoms {
 		f.Text = evidence.WithoutCause(f.Text)
 		c := k.causeOf(f)
-		c.IsLoss = c.Kind == UnexplainedLoss
+		c.IsLoss = c.Kind == kinds.UnexplainedLoss
 		isExplained := hasTrouble || (c.IsLoss && hasLoss) // present trouble may yet bring the writes back
 		if !f.IsOpen && !isExplained {
 			causes, hasTrouble = append(causes, c), true

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"redislab/lab/evidence/kinds"
 	"redislab/node/testkit/testset"
 	"redislab/tui/internal/lesson/diagnosis"
 )
@@ -14,7 +15,7 @@ import (
 // playedHint is trouble whose next step is a hint, and what a reader of that hint types.
 type playedHint struct {
 	name, topology, lines string // the lines have " | " between them
-	kind                  diagnosis.Kind
+	kind                  kinds.Kind
 
 	// follow has the lines to type. $1 is the hint's first text in backticks, and so on. The hint must name each command
 	// or setting that stands in <angle brackets>.
@@ -38,17 +39,17 @@ const (
 
 var playedHints = []playedHint{
 	{name: "the ACL forbids CLIENT", topology: quickRetry, lines: forbidClient + " | kill node-1",
-		kind: diagnosis.Promotion, follow: "node-2> $1 | node-3> $1 | any-sentinel> $3"},
+		kind: kinds.Promotion, follow: "node-2> $1 | node-3> $1 | any-sentinel> $3"},
 	{name: "a client writes to a former master", topology: "one-to-many", lines: swapRoles,
 		kind: "client-readonly", follow: "node-2> $1"},
 	{name: "a sentinel watches a replica", topology: sentinels, lines: watchReplica + " | wait 40s",
 		kind: "sentinels-disagree", follow: "sentinel-1> $1 | sentinel-1> $2"},
 	{name: "the ACL forbids SLAVEOF and CONFIG", topology: quickRetry, lines: forbidAll + " | kill node-1",
-		kind: diagnosis.Promotion, follow: "node-2> $1 | node-3> $1 | any-sentinel> $3"},
+		kind: kinds.Promotion, follow: "node-2> $1 | node-3> $1 | any-sentinel> $3"},
 	{name: "CONFIG is renamed", topology: quickRetry + " replica-priority=0",
 		lines: `echo "rename-command CONFIG NEW" >> node-2/redis.conf | echo "replica-priority 1" >> node-2/redis.conf | ` +
 			"restart node-2 | wait 11s | kill node-1",
-		kind: diagnosis.Promotion, follow: "sentinel-1> $2 | sentinel-2> $2 | sentinel-3> $2 | any-sentinel> $3"},
+		kind: kinds.Promotion, follow: "sentinel-1> $2 | sentinel-2> $2 | sentinel-3> $2 | any-sentinel> $3"},
 	{name: "a sentinel watches nothing", topology: sentinels, lines: "sentinel-2> SENTINEL REMOVE mymaster",
 		kind: "absent-sentinel", follow: "sentinel-2> $1"},
 	{name: "sentinels undo a promotion", topology: sentinels, lines: "node-2> REPLICAOF NO ONE",
@@ -63,7 +64,7 @@ var playedHints = []playedHint{
 		kind: "client-noperm", follow: "node-1> $1 default +@write"},
 	{name: "a replica may not sync", topology: "one-to-one",
 		lines: "node-1> ACL SETUSER default -psync -sync | node-1> CLIENT KILL TYPE replica",
-		kind:  diagnosis.ReplicaAuth, follow: "node-1> $1 default +psync"},
+		kind:  kinds.ReplicaAuth, follow: "node-1> $1 default +psync"},
 	{name: "only the old master has the user", topology: sentinels, lines: `node-1> ACL SETUSER r on ">pw" +@all | ` +
 		"node-2> CONFIG SET masteruser r masterauth pw | node-3> CONFIG SET masteruser r masterauth pw | kill node-1",
 		kind: "users-differ", follow: `node-2> ACL SETUSER r on ">pw" +@all | node-3> ACL SETUSER r on ">pw" +@all | ` +
@@ -73,14 +74,14 @@ var playedHints = []playedHint{
 	{name: "too few connections", topology: "one-to-one", lines: "node-1> CONFIG SET maxclients 1 | restart node-2",
 		kind: "max-clients", follow: `echo "<maxclients> 100" >> node-1/redis.conf | restart node-1`},
 	{name: "a short repl-timeout", topology: "one-to-one repl-timeout=2 repl-ping-replica-period=10",
-		lines: "load writes 0", kind: diagnosis.SyncTimeout,
+		lines: "load writes 0", kind: kinds.SyncTimeout,
 		follow: "node-1> CONFIG SET <repl-timeout> 60 | node-2> CONFIG SET <repl-timeout> 60"},
 	{name: "slots without a master", topology: cluster, lines: "node-1> CLUSTER DELSLOTS 1 2 3",
 		kind: "unassigned-slots", follow: "node-1> <CLUSTER ADDSLOTS> 1 2 3"},
 	{name: "a master without a replica", topology: cluster, lines: "node-5> CLUSTER REPLICATE {id:node-2}",
-		kind: diagnosis.Unprotected, follow: "node-5> <CLUSTER REPLICATE> {id:node-1}"},
+		kind: kinds.UnprotectedMaster, follow: "node-5> <CLUSTER REPLICATE> {id:node-1}"},
 	{name: "sentinels have different passwords", topology: sentinels,
-		lines: `echo "requirepass a" >> sentinel-2/sentinel.conf | restart sentinel-2`, kind: diagnosis.SentinelAuth,
+		lines: `echo "requirepass a" >> sentinel-2/sentinel.conf | restart sentinel-2`, kind: kinds.SentinelAuth,
 		follow: `echo "<requirepass> a" >> sentinel-1/sentinel.conf | echo "<requirepass> a" >> sentinel-3/sentinel.conf | ` +
 			"restart sentinel-1 sentinel-3"},
 	{name: "a sentinel's announce-ip", topology: sentinels, lines: "sentinel-2> SENTINEL CONFIG SET announce-ip 192.0.2.1",
@@ -89,15 +90,15 @@ var playedHints = []playedHint{
 		follow: "node-5> <CLUSTER MEET> {host:node-1} {port:node-1} | wait 5s | node-5> CLUSTER REPLICATE {id:node-1}"},
 	{name: "a small backlog", topology: "one-to-one repl-backlog-size=16kb", lines: overflowBacklog, kind: "backlog",
 		follow: "node-1> CONFIG SET <repl-backlog-size> 10mb", again: overflowBacklog},
-	{name: "an empty restart", topology: "single", lines: "kill node-1 | restart node-1", kind: diagnosis.EmptyRestart,
+	{name: "an empty restart", topology: "single", lines: "kill node-1 | restart node-1", kind: kinds.EmptyRestart,
 		follow: "node-1> $1 | node-1> $2", again: "kill node-1 | restart node-1"},
 	{name: "an ignored snapshot", topology: "single",
 		lines: `node-1> SET mine 1 | node-1> SAVE | kill node-1 | echo "appendonly yes" >> node-1/redis.conf | ` +
 			"restart node-1",
-		kind: diagnosis.EmptyRestart, follow: `kill node-1 | echo "$1" >> node-1/redis.conf | restart node-1 | ` +
+		kind: kinds.EmptyRestart, follow: `kill node-1 | echo "$1" >> node-1/redis.conf | restart node-1 | ` +
 			`node-1> $2 | node-1> RENAME mine found`},
 	{name: "evictions", topology: "single maxmemory-policy=allkeys-lru",
-		lines: "fill-memory node-1 | wait 3s | repair node-1", kind: diagnosis.Evictions,
+		lines: "fill-memory node-1 | wait 3s | repair node-1", kind: kinds.Evictions,
 		follow: "node-1> CONFIG SET maxmemory-policy <noeviction>", again: "fill-memory node-1 | wait 3s | repair node-1"},
 }
 
@@ -108,7 +109,7 @@ var (
 )
 
 // awaitCause returns the first cause of a kind.
-func (p patient) awaitCause(kind diagnosis.Kind) diagnosis.Cause {
+func (p patient) awaitCause(kind kinds.Kind) diagnosis.Cause {
 	p.t.Helper()
 	causes := p.await(string(kind), has(kind))
 	return causes[slices.IndexFunc(causes, func(c diagnosis.Cause) bool { return c.Kind == kind })]

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/view"
 )
 
@@ -84,7 +85,8 @@ func (w *lossWatch) note(v view.View, now time.Time) {
 func (w *lossWatch) confirms(c Cause) bool {
 	hasLostKeys := func(id string) bool { return w.now.Sub(w.nodes[id].fellAt) < lossTime }
 	d := w.nodes[cmp.Or(c.Nodes...)]
-	isInnocent := c.Kind == OldSnapshot && (d.restarted.IsZero() || w.missing <= d.before) // another fault has lost them
+	// Another fault may have lost them.
+	isInnocent := c.Kind == kinds.OldSnapshot && (d.restarted.IsZero() || w.missing <= d.before)
 	return (w.hasJustMissedWrites() && !isInnocent) || slices.ContainsFunc(c.Nodes, hasLostKeys)
 }
 

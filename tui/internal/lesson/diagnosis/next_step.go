@@ -48,7 +48,7 @@ func (d *Diagnoser) advise(l *lab.Lab, causes []Cause) {
 	for i := range causes {
 		c := &causes[i]
 		if !c.IsSymptom || !root.IsRepair() {
-			c.Next = nextStepOf(l, d.passwords, d.adviser.Advise(string(c.Kind), c.Nodes))
+			c.Next = nextStepOf(l, d.passwords, d.adviser.Advise(c.Kind, c.Nodes))
 		}
 		if !c.IsSymptom {
 			root = c.Next

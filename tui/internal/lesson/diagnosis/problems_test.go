@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/play"
 	"redislab/lab"
 	"redislab/lab/backend"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/proc"
 	"redislab/node/testkit/freeport"
 	"redislab/node/testkit/testset"
@@ -249,7 +250,7 @@ func (c problem) test(p patient) {
 		p.send(line)
 		causes = p.await("the end of "+first(causes), func(now []diagnosis.Cause) bool {
 			next, _ := diagnosis.OnTab(now)
-			return len(now) == 0 || now[0].IsLoss || now[0].Kind == diagnosis.ClientRefused ||
+			return len(now) == 0 || now[0].IsLoss || now[0].Kind == kinds.ClientRefused ||
 				hasHarmlessRepair(now) && next != line
 		})
 	}

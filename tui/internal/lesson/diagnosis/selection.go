@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"redislab/lab/evidence"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
@@ -13,25 +14,36 @@ import (
 // The rules are made for production, where a lab's ordinary set-up would be a fault. These lists say what counts here.
 var (
 	// risks are the findings about the next failure that somebody must have brought about.
-	risks = []Kind{NoQuorum, NotAgreed, NoMajority, NoReplica, Unprotected, OutOfMemory, ReplicaAuth, CopiedID,
-		"absent-sentinel", "two-addresses", "forgot-master", "commented-master", "writable-replica", "max-clients",
-		"slow-disk", "replica-error", "config-not-saved", "rewrite-failed", "older-replica", "small-replica"}
+	risks = []kinds.Kind{
+		kinds.NoQuorum, kinds.NotAgreed, kinds.NoMajority, kinds.NoReplica, kinds.UnprotectedMaster,
+		kinds.OutOfMemory, kinds.ReplicaAuth, kinds.CopiedID, kinds.AbsentSentinel, kinds.TwoAddresses,
+		kinds.ForgotMaster, kinds.CommentedMaster, kinds.WritableReplica, kinds.MaxClients, kinds.SlowDisk,
+		kinds.ReplicaError, kinds.ConfigNotSaved, kinds.RewriteFailed, kinds.OlderReplica, kinds.SmallReplica,
+	}
 
 	// absences say only that a node is down, as the diagram does. They count as the cause of present trouble.
-	absences = []Kind{NodeDown, FailedNode, DeadSentinels}
+	absences = []kinds.Kind{kinds.NodeDown, kinds.FailedNode, kinds.DeadSentinels}
 
 	// losses are events, which no later reply undoes.
-	losses = []Kind{EmptyRestart, OldSnapshot, RestartedMaster, Emptied, StalePromotion, LostWrites, AOFTruncated,
-		Evictions, "flushed"}
+	losses = []kinds.Kind{
+		kinds.EmptyRestart, kinds.OldSnapshot, kinds.RestartedMaster, kinds.Emptied, kinds.StalePromotion,
+		kinds.LostWrites, kinds.AOFTruncated, kinds.Evictions, kinds.Flushed,
+	}
 
 	// ofProcess end with their node's process, although a killed node's log doesn't show that.
-	ofProcess = []Kind{ReplicaAuth, LinkDown, SyncTimeout, BufferLimit, "link-flaps", "resync-loop", "busy-script"}
+	ofProcess = []kinds.Kind{
+		kinds.ReplicaAuth, kinds.LinkDown, kinds.SyncTimeout, kinds.BufferLimit, kinds.LinkFlaps, kinds.ResyncLoop,
+		kinds.BusyScript,
+	}
 
 	// loops break a link again and again. Between two rounds the replies look healthy, so the rules take them for risks.
-	loops = []Kind{BufferLimit, SyncTimeout, "link-flaps"}
+	loops = []kinds.Kind{kinds.BufferLimit, kinds.SyncTimeout, kinds.LinkFlaps}
 
 	// notices are over as soon as they are logged, and count for noticeTime.
-	notices = []Kind{"backlog", "slow-client", "client-dropped", "manual-timeout", "replaced-alive", "undone-promotion"}
+	notices = []kinds.Kind{
+		kinds.Backlog, kinds.SlowClient, kinds.ClientDropped, kinds.ManualTimeout, kinds.ReplacedAlive,
+		kinds.UndonePromotion,
+	}
 )
 
 const noticeTime = 20 * time.Second
@@ -51,10 +63,10 @@ func (k *look) causes() (all []Cause) {
 	for i := range all {
 		c := &all[i]
 		n := k.view.Node(cmp.Or(c.Nodes...))
-		if c.Kind == LinkDown {
+		if c.Kind == kinds.LinkDown {
 			c.Summary = cmp.Or(k.describeWrongMaster(n), c.Summary)
 		}
-		if c.Kind == CopiedID && n.Role == view.SentinelRole && len(c.Nodes) == 2 { // a name would replace the ID
+		if c.Kind == kinds.CopiedID && n.Role == view.SentinelRole && len(c.Nodes) == 2 { // a name would replace the ID
 			c.Summary = say.Textf("Two sentinels have the same ID: %s and %s. They ignore each other, and the others "+
 				"count them as one.", "%s 和 %s 这两个哨兵的 ID 相同。它们会忽略彼此，其他哨兵也只把它们算作一个。", c.Nodes[1], n.ID)
 		}
@@ -88,7 +100,7 @@ func (k *look) withEffects(all []Cause) []Cause {
 	for i := 0; i+1 < len(all); i++ {
 		c, next := all[i], all[i+1]
 		isAbsence := slices.Contains(absences, c.Kind)
-		if c.IsSymptom || !next.IsSymptom || !isAbsence && c.Kind != BufferLimit && c.Kind != SyncTimeout {
+		if c.IsSymptom || !next.IsSymptom || !isAbsence && c.Kind != kinds.BufferLimit && c.Kind != kinds.SyncTimeout {
 			continue
 		}
 		if isAbsence && next.Blocks != "" { // it names the absent nodes, or counts them
@@ -96,7 +108,7 @@ func (k *look) withEffects(all []Cause) []Cause {
 			all = slices.Replace(all, i, i+2, next)
 			continue
 		}
-		if c.Kind == NodeDown && len(c.Nodes) == 1 {
+		if c.Kind == kinds.NodeDown && len(c.Nodes) == 1 {
 			c.Summary = say.Textf("%s is down.", "%s 已下线。", c.Nodes[0])
 		}
 		alone, both := summarize(c.Summary, k.view), summarize(say.Textf("%s %s", "%s%s", c.Summary, next.Summary), k.view)
@@ -117,7 +129,7 @@ func (k *look) selectFrom(group []evidence.Finding) (causes []Cause) {
 	for i, f := range group {
 		c := k.causeOf(f)
 		c.IsSymptom = len(causes) > 0
-		isGuess := c.Kind == RestartedMaster && f.At.IsZero() // from replies, although the lab has the master's log
+		isGuess := c.Kind == kinds.RestartedMaster && f.At.IsZero() // from replies, although the lab has the master's log
 		isFreshLoss := c.IsLoss && !isGuess && k.ageOf(f) <= lossTime && k.losses.confirms(c)
 		isFreshCause := i == 0 && explainsNotice && k.ageOf(f) <= 2*noticeTime
 		if isFreshLoss || !c.IsLoss && (isFreshCause || k.counts(c, f)) {
@@ -135,9 +147,9 @@ func (k *look) selectFrom(group []evidence.Finding) (causes []Cause) {
 }
 
 func (k *look) causeOf(f evidence.Finding) Cause {
-	c := Cause{Kind: Kind(f.Kind), Summary: say.Text(f.Text), Evidence: k.evidenceOf(f),
-		IsLoss: slices.Contains(losses, Kind(f.Kind)), IsRisk: f.Tense == evidence.Latent}
-	c.IsRisk = c.IsRisk && !slices.Contains(loops, c.Kind) || c.Kind == NeedsPassword
+	c := Cause{Kind: f.Kind, Summary: say.Text(f.Text), Evidence: k.evidenceOf(f),
+		IsLoss: slices.Contains(losses, f.Kind), IsRisk: f.Tense == evidence.Latent}
+	c.IsRisk = c.IsRisk && !slices.Contains(loops, c.Kind) || c.Kind == kinds.NeedsPassword
 	for _, addr := range f.Nodes {
 		if id := k.view.NodeAt(addr); k.view.Node(id).ID != "" && !slices.Contains(c.Nodes, id) {
 			c.Nodes = append(c.Nodes, id)
@@ -150,27 +162,30 @@ func (k *look) counts(c Cause, f evidence.Finding) bool {
 	switch {
 	case slices.Contains(notices, c.Kind) && !f.At.IsZero():
 		return k.isFreshNotice(f)
-	case c.Kind == NeedsPassword: // or else an empty list would pass for an all-clear
+	case c.Kind == kinds.NeedsPassword: // or else an empty list would pass for an all-clear
 		return true
 	case !f.Tense.IsCurrent(), f.IsOpen:
 		return false
-	case c.Kind == MasterDown && len(c.Nodes) == 0: // it is only a wrong address, as its symptom says
+	case c.Kind == kinds.MasterDown && len(c.Nodes) == 0: // it is only a wrong address, as its symptom says
 		return false
 	case c.IsSymptom && slices.Contains(absences, c.Kind):
 		return false
-	case c.Kind == NodeDown && len(c.Nodes) == 1 && k.promoted[c.Nodes[0]] != "": // its return would cure nothing
+	case c.Kind == kinds.NodeDown && len(c.Nodes) == 1 && k.promoted[c.Nodes[0]] != "": // its return would cure nothing
 		return false
 	case slices.Contains(ofProcess, c.Kind) && k.view.Node(cmp.Or(c.Nodes...)).Ended():
 		return false
-	case c.Kind == LinkDown && k.view.Node(cmp.Or(c.Nodes...)).State == view.StatePaused: // its last error may be over
+	case c.Kind == kinds.LinkDown && k.view.Node(cmp.Or(c.Nodes...)).State == view.StatePaused:
+		// its last error may be over
 		return false
-	case c.Kind == ReplicaAuth && c.IsRisk && k.hasMastersPassword(cmp.Or(c.Nodes...)): // no new login shows the cure
+	case c.Kind == kinds.ReplicaAuth && c.IsRisk && k.hasMastersPassword(cmp.Or(c.Nodes...)):
+		// no new login shows the cure
 		return false
-	case c.Kind == HostMemory: // the nodes share a process, and their data may be simulated
+	case c.Kind == kinds.HostMemory: // the nodes share a process, and their data may be simulated
 		return false
-	case c.Kind == Unprotected && !slices.ContainsFunc(c.Nodes, k.lacksHeir): // gossip has yet to spread a new role
+	case c.Kind == kinds.UnprotectedMaster && !slices.ContainsFunc(c.Nodes, k.lacksHeir):
+		// gossip has yet to spread a new role
 		return false
-	case c.Kind == NoReplica && c.IsRisk, c.Kind == Unprotected:
+	case c.Kind == kinds.NoReplica && c.IsRisk, c.Kind == kinds.UnprotectedMaster:
 		return k.hasReplicaForEachMaster()
 	}
 	return !c.IsRisk || slices.Contains(risks, c.Kind) || slices.Contains(absences, c.Kind)
@@ -183,7 +198,7 @@ func (k *look) hasMastersPassword(replica string) bool {
 }
 
 func (k *look) isFreshNotice(f evidence.Finding) bool {
-	return slices.Contains(notices, Kind(f.Kind)) && !f.At.IsZero() && k.ageOf(f) < noticeTime
+	return slices.Contains(notices, f.Kind) && !f.At.IsZero() && k.ageOf(f) < noticeTime
 }
 
 // lacksHeir reports whether no node says that it is a replica of a cluster's master, and would replace it.

@@ -6,6 +6,7 @@ import (
 
 	"redislab/lab/backend"
 	"redislab/lab/evidence"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 	"redislab/node/redis/version"
 )
@@ -29,8 +30,8 @@ func (k *look) refusedFiles() (causes []Cause) {
 			continue
 		}
 		name := n.ID + "/" + filepath.Base(file.Path)
-		if f, ok := host.CheckStart(file, name); ok && Kind(f.Kind) == BadConfig {
-			c := Cause{Kind: BadConfig, Nodes: []string{n.ID}, Summary: say.Text(f.Text)}
+		if f, ok := host.CheckStart(file, name); ok && f.Kind == kinds.BadConfig {
+			c := Cause{Kind: kinds.BadConfig, Nodes: []string{n.ID}, Summary: say.Text(f.Text)}
 			causes = append(causes, c)
 		}
 	}

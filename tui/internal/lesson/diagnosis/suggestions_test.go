@@ -9,6 +9,7 @@ import (
 
 	"redislab/exercises/play"
 	"redislab/lab"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/inproc"
 	"redislab/node/testkit/testset"
 	"redislab/tui/internal/lesson/diagnosis"
@@ -123,7 +124,7 @@ func TestSuggestedClusterFailoverAndReshard(t *testing.T) {
 	testset.All.Only(t)
 	inPlayground(t, play.WithShortTimeout("cluster"), func(p patient) {
 		p.play("kill node-1")
-		if c := p.awaitCause(diagnosis.MasterDown); !strings.HasPrefix(c.Next.Hint.En, "Wait for the failover") {
+		if c := p.awaitCause(kinds.MasterDown); !strings.HasPrefix(c.Next.Hint.En, "Wait for the failover") {
 			t.Errorf("next step = %v, want to wait for the failover", c.Next)
 		}
 		p.awaitWrites()
@@ -137,8 +138,8 @@ func TestSuggestedRestartOfASingleNode(t *testing.T) {
 	testset.All.Only(t)
 	inPlayground(t, "single", func(p patient) {
 		p.play("kill node-1")
-		p.pressTab(p.await("a dead master", has(diagnosis.MasterDown)), "@lab restart node-1")
-		p.followHint(p.awaitCause(diagnosis.EmptyRestart), "node-1> $1 | node-1> $2")
+		p.pressTab(p.await("a dead master", has(kinds.MasterDown)), "@lab restart node-1")
+		p.followHint(p.awaitCause(kinds.EmptyRestart), "node-1> $1 | node-1> $2")
 		if lost := p.lostBy("kill node-1 | restart node-1"); lost > 0 {
 			t.Errorf("with the advice, %d writes are lost, want none", lost)
 		}
@@ -168,18 +169,18 @@ func TestSuggestedKillOnOwnNodes(t *testing.T) {
 	testset.All.Only(t)
 	onOwnNodes(t, "one-to-many", func(p patient) {
 		p.play("kill node-1")
-		p.pressTab(p.await("a dead master", has(diagnosis.MasterDown)), "@node-2 REPLICAOF NO ONE")
+		p.pressTab(p.await("a dead master", has(kinds.MasterDown)), "@node-2 REPLICAOF NO ONE")
 		p.pressTab(p.awaitFirst("node-2 has been promoted"), "@node-3 REPLICAOF")
 		p.wantInHint(p.awaitFirst("the client still writes to node-1")[0], "`endpoint=master`")
 	})
 	onOwnNodes(t, "sentinel", func(p patient) {
 		p.play("kill node-1")
-		p.pressTab(p.await("a dead master", has(diagnosis.MasterDown)), "@sentinel-1 SENTINEL FAILOVER")
+		p.pressTab(p.await("a dead master", has(kinds.MasterDown)), "@sentinel-1 SENTINEL FAILOVER")
 		p.awaitWrites()
 	})
 	onOwnNodes(t, "cluster", func(p patient) {
 		p.play("kill node-1")
-		if c := p.awaitCause(diagnosis.MasterDown); !strings.HasPrefix(c.Next.Hint.En, "Wait for the failover") {
+		if c := p.awaitCause(kinds.MasterDown); !strings.HasPrefix(c.Next.Hint.En, "Wait for the failover") {
 			t.Errorf("next step = %v, want to wait for the failover", c.Next)
 		}
 		p.awaitWrites()

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"redislab/lab"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/lab/view/rule"
@@ -23,7 +24,7 @@ func (k *look) unseen(found []Cause) (causes []Cause) {
 		successor := k.otherMaster(n)
 		isAlone := isPlain && successor == ""
 		cut := slices.IndexFunc(k.view.Faults, func(f view.Fault) bool { return cutsClients(f, n.ID) })
-		c := Cause{Kind: MasterDown, Nodes: []string{n.ID}}
+		c := Cause{Kind: kinds.MasterDown, Nodes: []string{n.ID}}
 		switch {
 		case n.PoweredOff && isAlone:
 			c.Summary = say.Textf("%s has lost power, and nothing takes over. A replica notices that only after repl-timeout.",
@@ -33,10 +34,11 @@ func (k *look) unseen(found []Cause) (causes []Cause) {
 		case n.State == view.StateKilled && isAlone:
 			c.Summary = say.Textf("%s is down, and nothing takes over.", "%s 已下线，也没有节点会接替它。", n.ID)
 		case n.Ended() && isPlain && successor != "" && n.ID == k.view.Nodes[0].ID: // the load knows only that node
-			c.Kind, c.Summary = ClientRefused, say.Textf("%s is a master, but the client still writes to %s, which is down.",
+			c.Kind, c.Summary = kinds.ClientRefused, say.Textf(
+				"%s is a master, but the client still writes to %s, which is down.",
 				"%s 已是主节点，但客户端仍在写入已下线的 %s。", successor, n.ID)
 		case n.Answers() && cut >= 0:
-			c.Kind, c.Summary = ClientUnreachable, say.Textf("%s runs, but the link to its clients is cut (`%s`).",
+			c.Kind, c.Summary = kinds.ClientUnreachable, say.Textf("%s runs, but the link to its clients is cut (`%s`).",
 				"%s 在运行，但它与客户端之间的链路已断开（`%s`）。", n.ID, k.view.Faults[cut].String())
 			c.Evidence = []Evidence{{Node: n.ID, Command: "PING", Line: errSilent.Error()}}
 		default:

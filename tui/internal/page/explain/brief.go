@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"redislab/lab/evidence"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/verdict"
 )
 
@@ -21,7 +22,8 @@ func (p Page) briefSections() []section {
 	if p.Report.IsExcerpt {
 		sections = p.excerptSections()
 	}
-	if slices.ContainsFunc(p.Report.Unknowns, func(f evidence.Finding) bool { return f.IsOpen && f.Kind == "warnings" }) {
+	isOpenWarning := func(f evidence.Finding) bool { return f.IsOpen && f.Kind == kinds.Warnings }
+	if slices.ContainsFunc(p.Report.Unknowns, isOpenWarning) {
 		sections = append(sections, section{p.say("Warnings that no rule explains", "没有规则能解释的警告"), p.warnings(maxBriefWarnings)})
 	}
 	if p.Report.Verdict == verdict.Passed {
@@ -55,17 +57,17 @@ func (p Page) briefFailovers() (items []string) {
 
 // briefOthers lists the first past finding or note of each kind.
 func (p Page) briefOthers() (items []string) {
-	var kinds []string
+	var listed []string
 	for _, f := range withTense(p.Report.Findings, evidence.Past, evidence.Note) {
-		if slices.Contains(kinds, f.Kind) {
+		if slices.Contains(listed, string(f.Kind)) {
 			continue
 		}
-		if kinds, f.Cause = append(kinds, f.Kind), ""; len(kinds) <= maxBriefOthers {
+		if listed, f.Cause = append(listed, string(f.Kind)), ""; len(listed) <= maxBriefOthers {
 			items = append(items, p.heading(f))
 		}
 	}
-	if len(kinds) > maxBriefOthers {
-		items = append(items, p.say("Also: %s", "还有：%s", p.list(kinds[maxBriefOthers:])))
+	if len(listed) > maxBriefOthers {
+		items = append(items, p.say("Also: %s", "还有：%s", p.list(listed[maxBriefOthers:])))
 	}
 	return items
 }

@@ -107,7 +107,7 @@ func (p Page) unknowns(areOpen bool) []block {
 
 // heading says when a finding holds, unless that is now.
 func (p Page) heading(f evidence.Finding) string {
-	heading := "[" + f.Kind + "] " + f.Text.In(p.Lang)
+	heading := "[" + string(f.Kind) + "] " + f.Text.In(p.Lang)
 	if f.Tense == evidence.Past && !f.At.IsZero() {
 		heading = f.At.Format(time.DateTime) + " " + heading
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"redislab/lab/evidence"
+	"redislab/lab/evidence/kinds"
 )
 
 // excerptSections is like problems, but says nothing twice: an excerpt's summary has most of its first finding.
@@ -13,7 +14,7 @@ func (p Page) excerptSections() []section {
 	short.Findings = withTense(short.Findings, evidence.Now, evidence.Latent)
 	short.Unknowns = slices.DeleteFunc(slices.Clone(short.Unknowns), func(f evidence.Finding) bool {
 		// The summary has one of these if there is nothing else to say, and unknown warnings have their own section.
-		return !f.IsOpen || f.Kind == "no-evidence" || f.Kind == "warnings"
+		return !f.IsOpen || f.Kind == kinds.NoEvidence || f.Kind == kinds.Warnings
 	})
 	isAdvised := map[evidence.Text]bool{short.Summary.Next: true}
 	for _, list := range [][]evidence.Finding{short.Findings, short.Unknowns} {

@@ -204,7 +204,8 @@ func (s *Stepper) failoverPane(height int) []string {
 	width, room := box.InnerSize()
 	var lines []string
 	if m.Finding != nil {
-		for _, line := range clip(widget.WrapLines("["+m.Finding.Kind+"] "+m.Finding.Text.In(c.Lang), width), width, room-1) {
+		heading := "[" + string(m.Finding.Kind) + "] " + m.Finding.Text.In(c.Lang)
+		for _, line := range clip(widget.WrapLines(heading, width), width, room-1) {
 			lines = append(lines, c.Theme.Bad.Render(line))
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/lab/evidence"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 	"redislab/tui/internal/draw/topo"
 	"redislab/tui/internal/page"
@@ -147,7 +148,7 @@ func isWrong(g watch.Group) bool {
 }
 
 func isWrongNow(p watch.Problem) bool {
-	return p.Tense == evidence.Now || p.Kind == evidence.RefusedCommand
+	return p.Tense == evidence.Now || p.Kind == kinds.RefusedCommand
 }
 
 func (m *Model) indexOf(id int) int {

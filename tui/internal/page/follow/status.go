@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"redislab/lab/evidence"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/tui/internal/draw/lanes"
@@ -21,7 +22,7 @@ import (
 const statusHeight = 6
 
 // afterFailoverKinds are the findings that a dead master leaves behind once it has been replaced.
-var afterFailoverKinds = []string{"node-down", "failed-node", "unprotected-master", "no-replica"}
+var afterFailoverKinds = []kinds.Kind{kinds.NodeDown, kinds.FailedNode, kinds.UnprotectedMaster, "no-replica"}
 
 // needsAttention reports whether a problem is worth telling while another group is selected. Tutorials leave dead masters behind.
 func needsAttention(p watch.Problem) bool {
@@ -185,7 +186,7 @@ func (m *Model) problemLines(problems []watch.Problem) (verdict, advice []string
 // symptom.
 func (m *Model) guessLines(problems []watch.Problem) []string {
 	for _, p := range m.shot.Starts {
-		if p.IsQuestion && p.Kind != evidence.UnusedFile && p.ID != problems[0].ID {
+		if p.IsQuestion && p.Kind != kinds.UnusedFile && p.ID != problems[0].ID {
 			return m.hang(m.markOf(p), p.Sentence().In(m.common.Lang))
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises/kit"
+	"redislab/lab/evidence/kinds"
 	"redislab/tui/internal/lesson/assertions"
 	"redislab/tui/internal/lesson/diagnosis"
 	"redislab/tui/internal/lesson/transcript"
@@ -102,7 +103,7 @@ func (c *causesModel) take(msg causesMsg) {
 
 // hasObstacle reports whether the first cause says more than how far a failover has got, which its replay shows too.
 func (c *causesModel) hasObstacle() bool {
-	progress := []diagnosis.Kind{diagnosis.MasterDown, diagnosis.NotAgreed, diagnosis.Election, diagnosis.Cooldown}
+	progress := []kinds.Kind{kinds.MasterDown, kinds.NotAgreed, kinds.Election, kinds.Cooldown}
 	return len(c.found) > 0 && !slices.Contains(progress, c.found[0].Kind)
 }
 

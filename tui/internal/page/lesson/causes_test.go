@@ -9,9 +9,9 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
 	"redislab/lab"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/inproc"
 	"redislab/node/testkit/testset"
-	"redislab/tui/internal/lesson/diagnosis"
 )
 
 func startSmall(t *testing.T, ex kit.Exercise, lang kit.Lang) *learner {
@@ -75,7 +75,7 @@ func TestPlaygroundShowsTheCauseUntilItsRepair(t *testing.T) {
 			l.wantShown("/y", false)
 			l.enterLine("@lab kill sentinel-3 sentinel-4 node-1", 20*time.Second) // the election is over by then
 			cause := l.m.FirstCause()
-			if cause.Kind != diagnosis.NoMajority {
+			if cause.Kind != kinds.NoMajority {
 				l.failf("the first cause is %q, want the missing majority", cause.Kind)
 			}
 			l.wantShown(cause.Summary.In(lang), true)

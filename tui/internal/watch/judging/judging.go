@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"redislab/lab/collect"
-	"redislab/lab/evidence"
+	"redislab/lab/evidence/kinds"
 	"redislab/lab/view"
 )
 
@@ -35,7 +35,8 @@ type Track struct {
 	FirstSeenAt, SeenAt time.Time
 	IsShown             bool
 
-	kind, node string
+	kind       kinds.Kind
+	node       string
 	missedOnce bool
 }
 
@@ -46,7 +47,7 @@ func (t *Track) track() *Track { return t }
 func See[F any, P interface {
 	*F
 	track() *Track
-}](earlier *[]P, kind string, nodes []string, at time.Time) P {
+}](earlier *[]P, kind kinds.Kind, nodes []string, at time.Time) P {
 	first := cmp.Or(nodes...)
 	i := slices.IndexFunc(*earlier, func(f P) bool { return f.track().kind == kind && f.track().node == first })
 	if i < 0 {
@@ -70,13 +71,13 @@ func See[F any, P interface {
 func (t *Track) HasSettled(now, judgedAt, changedAt time.Time) bool {
 	lasted := judgedAt.Sub(t.FirstSeenAt)
 	switch {
-	case strings.HasPrefix(t.kind, "client-"): // people provoke single errors, and each shows between two samples
+	case t.kind.IsOfClient(): // people provoke single errors, and each shows between two samples
 		return lasted > collect.DefaultInterval+2*pollTime
-	case t.kind == evidence.RefusedCommand, t.kind == evidence.NeedsPassword, t.kind == evidence.Suspended:
+	case t.kind == kinds.RefusedCommand, t.kind == kinds.NeedsPassword, t.kind == kinds.Suspended:
 		return true
-	case t.kind == evidence.Unexplained, t.kind == evidence.UnexplainedLoss: // a rule may name the cause a moment later
+	case t.kind == kinds.Unexplained, t.kind == kinds.UnexplainedLoss: // a rule may name the cause a moment later
 		return lasted > 2*SettleTime
-	case t.kind == "cluster-down": // a node that has just joined says so for up to five seconds
+	case t.kind == kinds.ClusterDown: // a node that has just joined says so for up to five seconds
 		return lasted > 2*SettleTime+pollTime
 	}
 	return lasted > MaxSettleTime || now.Sub(changedAt) > SettleTime && judgedAt.Sub(changedAt) > SettleTime/2
@@ -86,7 +87,7 @@ func (t *Track) HasSettled(now, judgedAt, changedAt time.Time) bool {
 // little longer. The screen would flicker if one miss were enough, and a refused command shows only between two
 // samples.
 func (t *Track) Linger(at time.Time) bool {
-	stays := !t.missedOnce || t.kind == evidence.RefusedCommand && at.Sub(t.FirstSeenAt) < noticeTime
+	stays := !t.missedOnce || t.kind == kinds.RefusedCommand && at.Sub(t.FirstSeenAt) < noticeTime
 	t.missedOnce = true
 	return stays
 }
