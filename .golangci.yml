@@ -1,4 +1,5 @@
-# make check applies these linters to the code that is newer than this file. Older code keeps its form.
+# make check applies these linters to the code that is newer than this file's last change. Older code keeps its form,
+# also if a script has only moved it or renamed what it uses.
 version: "2"
 run:
   allow-parallel-runners: true

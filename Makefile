@@ -8,8 +8,8 @@ SEED ?= 1
 # ST1005 is about how Go words errors: ours are often Redis's own words.
 STATICCHECK = honnef.co/go/tools/cmd/staticcheck@v0.8.2 -checks inherit,-ST1005
 GOLANGCI = github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.16.0
-# golangci-lint reports only lines that have changed since the commit that added its settings.
-LINTED_SINCE = $(shell git log -1 --format=%H --diff-filter=A -- .golangci.yml 2>/dev/null)
+# golangci-lint reports only lines that have changed since its settings last changed.
+LINTED_SINCE = $(shell git log -1 --format=%H -- .golangci.yml 2>/dev/null)
 
 # The programs say their version: make build VERSION=v0.3.0. The commit is part of it.
 VERSION ?=
@@ -78,7 +78,7 @@ RACE_SAMPLE = $(filter ./node/%,$(RACE_PACKAGES)) ./lab/inproc ./lab ./exercises
 # These tests of package lab play many similar scenarios.
 RACE_SWEEPS = ^Test(SeededScenariosRepeat|PassMustBeEarned|EveryExpectation)
 
-.PHONY: help lab practice containers test test-all test-release one-address findings picture screens lint check manifests race race-sample bench compat lives explore fuzz mutants program build image systems dist module export test-module release
+.PHONY: help lab practice containers generate test test-all test-release one-address findings picture screens lint check manifests race race-sample bench compat lives explore fuzz mutants program build image systems dist module export test-module release
 .DEFAULT_GOAL := help
 
 help: ## this list
@@ -131,6 +131,10 @@ test-release: image ## also every seed, every lesson on every backend, make race
 	REDISLAB_TESTS=release $(GOTESTSUM) '$(TESTED)' $(TESTLIMITS) -timeout 4h $(TESTFLAGS)
 	@$(if $(PKG),,$(MAKE) --no-print-directory one-address module manifests systems race explore lives LIVES=5m)
 	@$(if $(PKG),,[ "$$(uname)" != Linux ] || .ci/like-mac $(MAKE) --no-print-directory test)
+
+generate: ## write anew what comes from our own code: screens, answers, tables and the manual's output (PKG=./lab)
+	@GO='$(GO)' .ci/generate '$(TESTED)' env $(TEST)
+	@$(if $(PKG),,$(MAKE) --no-print-directory manifests TESTFLAGS=-update)
 
 one-address: build ## take the first path on a machine that has only the loopback address 127.0.0.1, as macOS does
 	@.ci/one-address bin/redislab run --mode do --backend inproc first-path

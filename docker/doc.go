@@ -40,7 +40,7 @@
 //
 //	relay                 carries connections into and out of the containers' network
 //	relay/redislab-relay  the helper program that does so inside the containers
-//	mirror                copies a folder to and from a container that can't mount it
+//	internal/mirror       copies a folder to and from a container that can't mount it
 //	internal/engine       chooses the Docker engine
 //	kubernetes            the manifests, and their tests in a module of their own
 package docker

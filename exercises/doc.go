@@ -48,4 +48,6 @@
 //	incidents            challenges from public reports
 //
 // The rules for writing a lesson are in exercises/REFERENCE.md#add-or-change-a-built-in-lesson.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package exercises

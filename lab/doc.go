@@ -64,48 +64,19 @@
 //
 // Closing a lab deletes its files, unless you gave [Dir]. [Run] closes the lab in a test cleanup.
 //
-// The manual is lab/docs/TESTS.md. A program that was written against an earlier release keeps working, as
-// tui/UPGRADING.md#what-stays-compatible promises.
+// The manual is lab/docs/TESTS.md. The names that it shows keep working, as tui/UPGRADING.md#what-stays-compatible
+// promises.
 //
-// # Sub-packages
+// # Sub-packages for your tests
 //
-// For your tests:
-//
-//	inproc                 runs nodes in this process, in real or simulated time
-//	proc                   runs nodes as child processes, ours or real Redis
-//	sweep                  tries every fault at every command
-//	explore                the fault search and the drill
-//	check                  checks for lost writes, repeated jobs, locks and stale reads
-//	check/linear           checks that a history is linearizable
-//	control                the lab's commands over HTTP
-//	miniredis              miniredis's API on our node
-//	miniredis/server       its hooks for commands
-//
-// For deployments that no lab runs:
-//
-//	collect                saves the state of live nodes
-//	evidence               explains logs, files and replies
-//	twin                   builds a simulated copy of a deployment, and tries failures on it
-//
-// What a lab is made of:
-//
-//	backend                the contract between a lab and the place where its nodes run
-//	view                   views and events, as plain data and pure functions
-//	message                what nodes send each other, as plain data
-//	netfault               the network between nodes and clients
-//	netfault/rule          faults on links, as plain data
-//	clock                  time that pauses, steps and speeds up
-//	verdict                passed, failed or not judged
-//	say                    texts and errors in English and Chinese
-//	secret                 hides passwords
-//	textfile               reads hand-written files in any common encoding
-//	output                 writes result files safely
-//
-// Tests:
-//
-//	examples               a plain test file for each topology
-//	labtest                the suite that every backend must pass
-//	lives                  the soak test
-//	explore/libraries      the search on public Go libraries
-//	miniredis/compare      the comparison with miniredis itself
+//	inproc        runs nodes in this process, in real or simulated time
+//	proc          runs nodes as child processes, ours or real Redis
+//	sweep         tries every fault at every command
+//	explore       the fault search
+//	check         checks for lost writes, repeated jobs, locks and stale reads
+//	check/linear  checks that a history is linearizable
+//	miniredis     miniredis's API on our node
+//	view          views and events, as plain data and pure functions
+//	message       what nodes send each other, as plain data
+//	examples      a plain test file for each topology
 package lab

@@ -6,7 +6,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"redislab/lab/internal/commands/readonly"
+	"redislab/lab/internal/faults/readonly"
 )
 
 // Guard is asked before a command is sent. If it returns an error, the command fails with that error instead.

@@ -144,6 +144,6 @@ func TestManualListsTheDirectives(t *testing.T) {
 		}
 	}
 	if got, err := os.ReadFile("backend/directives.txt"); string(got) != want {
-		t.Errorf("backend/directives.txt is out of date (%v): make generate", err)
+		t.Errorf("backend/directives.txt is out of date (%v): make generate PKG=./lab", err)
 	}
 }

@@ -25,8 +25,8 @@ func TestErrorsAreTranslated(t *testing.T) {
 	prose := regexp.MustCompile(`[a-z]{2,} [a-z]{2,}`)
 	texts := 0
 	for _, call := range textCallsIn(t, "*.go", "view/*.go", "backend/*.go", "internal/*/*/*.go",
-"backend/netfault/*.go", "view/rule/*.go", "proc/*.go", "twin/internal/deploy/*.go", "evidence/carry/*.go",
-"evidence/configcheck/*.go", "evidence/internal/clienterror/*.go", "evidence/internal/runbook/*.go") {
+		"backend/netfault/*.go", "view/rule/*.go", "proc/*.go", "twin/internal/deploy/*.go", "evidence/carry/*.go",
+		"evidence/configcheck/*.go", "evidence/internal/clienterror/*.go", "evidence/internal/runbook/*.go") {
 		texts += len(call.texts) / 2
 		switch {
 		case len(call.texts) == 2:

@@ -3,7 +3,6 @@ package repo
 import (
 	"io/fs"
 	"os"
-	"path"
 	"regexp"
 	"strings"
 	"testing"
@@ -33,36 +32,15 @@ func TestManualArchitectureNamesRealCode(t *testing.T) {
 	}
 }
 
+// The architecture has tables for the other three folders.
 func TestDocsListEverySubpackage(t *testing.T) {
-	labInternals, err := os.ReadFile(fromTop("lab/internal/README.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, topFolder := range []string{"docker", "exercises", "lab", "node", "tui"} {
-		folder := os.DirFS(fromTop(topFolder))
-		doc, err := fs.ReadFile(folder, "doc.go")
-		if err != nil {
-			t.Fatal(err)
+	for _, name := range readModule(t).names() {
+		folder, below, ok := strings.Cut(name, "/")
+		if !ok || folder != "docker" && folder != "exercises" {
+			continue
 		}
-		seen := map[string]bool{".": true}
-		err = fs.WalkDir(folder, ".", func(name string, _ fs.DirEntry, err error) error {
-			if base := path.Base(name); base == "testdata" || base == "examples" {
-				return fs.SkipDir
-			}
-			if dir := path.Dir(name); path.Ext(name) == ".go" && !seen[dir] {
-				seen[dir] = true
-				page, list, entry := "doc.go", doc, "//\t"+dir+" "
-				if topFolder == "lab" && strings.Contains(dir, "internal/") { // go doc ./lab is for users
-					page, list, entry = "lab/internal/README.md", labInternals, "| `"+dir+"` |"
-				}
-				if !strings.Contains(string(list), entry) {
-					t.Errorf("%s/%s does not list %s, want a line for every sub-package", topFolder, page, dir)
-				}
-			}
-			return err
-		})
-		if err != nil {
-			t.Fatal(err)
+		if !strings.Contains(textOf(t, os.DirFS(top), folder+"/doc.go"), "//\t"+below+" ") {
+			t.Errorf("%s/doc.go does not list %s, want a line for every sub-package", folder, below)
 		}
 	}
 }

@@ -24,7 +24,6 @@ import (
 	"redislab/node/testkit/testset"
 )
 
-// make generate
 var rewriteDocs = flag.Bool("rewrite", false, "write the generated parts of the manual anew")
 
 // generatedSection is a generated part of a page, between two marks.
@@ -70,7 +69,8 @@ func (p generatedSection) check(t *testing.T) {
 		return
 	}
 	if !*rewriteDocs {
-		t.Errorf("%s: the part %q is out of date: make generate\n got: %s\nwant: %s", p.page, p.name, was, p.text)
+		t.Errorf("%s: the part %q is out of date: make generate PKG=./.ci/repo\n got: %s\nwant: %s",
+			p.page, p.name, was, p.text)
 		return
 	}
 	text = strings.Replace(text, sectionMarker(p.name)+was+sectionMarker("/"+p.name), sectionMarker(p.name)+p.text+sectionMarker("/"+p.name), 1)

@@ -23,6 +23,23 @@ func TestManualMapsEveryFolder(t *testing.T) {
 	}
 }
 
+// noPromise ends the comment of a package that others can import, although the manual doesn't show it.
+const noPromise = "The manual doesn't show this package's names, so it promises nothing."
+
+func TestUnshownPackagesSayThatTheyPromiseNothing(t *testing.T) {
+	m, promised := readModule(t), textOf(t, os.DirFS(top), ".ci/promise/names_test.go")
+	for _, name := range m.names() {
+		p := m[name]
+		isLibrary := len(p.files) > 0 && p.files[0].Name.Name != "main"
+		isImportable := isLibrary && !strings.Contains(name, "/internal/") && name != "docker/kubernetes" // a module
+		isPromised := strings.Contains(promised, `"redislab/`+name+`"`) ||
+			name == "exercises/practice/shop" // learners get a copy of its files
+		if want := isImportable && !isPromised; strings.Contains(p.comment(), noPromise) != want {
+			t.Errorf("%s: its comment should have %q: %t", name, noPromise, want)
+		}
+	}
+}
+
 func TestFoldersStayFew(t *testing.T) {
 	for folder, limit := range map[string]int{"node": 10, "tui": 2, "tui/internal": 9, "lab/internal": 8} {
 		entries, err := os.ReadDir(fromTop(folder))
@@ -52,6 +69,9 @@ func (m modulePackages) mainFolders(topFolder string) (folders []string) {
 	return slices.Compact(folders)
 }
 
+// groupSentence begins the sentence in a group's README.md.
+const groupSentence = "\nThis group "
+
 // purposeOf returns the sentence in which a package or a group says what it is for, without its subject.
 func (m modulePackages) purposeOf(t *testing.T, folder string) string {
 	t.Helper()
@@ -63,7 +83,7 @@ func (m modulePackages) purposeOf(t *testing.T, folder string) string {
 		return words[2]
 	}
 	readme, _ := os.ReadFile(fromTop(folder + "/README.md")) // a missing file has no such sentence either
-	_, sentence, ok := strings.Cut(string(readme), "\nThis group ")
+	_, sentence, ok := strings.Cut(string(readme), groupSentence)
 	if !ok {
 		t.Fatalf(`%s needs a README.md with one sentence that begins "This group holds"`, folder)
 	}

@@ -125,17 +125,16 @@ func rulesOfLab() []importRule {
 	return append(layers("the groups of lab stand on each other, as its architecture shows",
 		[]string{"lab/base/..."},
 		[]string{"lab/view/..."},
-		[]string{"lab/internal/runtime/...", "lab/internal/sockets/..."},
+		[]string{"lab/internal/sockets/..."},
+		[]string{"lab/backend/netfault"},
+		[]string{"lab/backend"},
+		[]string{"lab/internal/runtime/..."},
 		[]string{"lab/internal/nodes/...", "lab/internal/clients/..."},
 		[]string{"lab/internal/faults/..."},
 		[]string{"lab/internal/commands/..."},
 		[]string{"lab"},
 	), []importRule{
 		{from: []string{"lab"}, forbidden: backends(), reason: "a lab takes a backend as an argument"},
-		{
-			from: []string{"lab/backend/..."}, except: []string{"lab/backend/conformance"}, forbidden: []string{"lab"},
-			reason: "the contract is below the lab, and declares what it needs",
-		},
 		{
 			from: []string{"lab/..."}, except: onCall, forbidden: onCall,
 			reason: "the test library holds none of the on-call code",

@@ -241,7 +241,7 @@ func (m modulePackages) add(root, module, name string) error {
 		p = &goPackage{fset: token.NewFileSet()}
 		m[dir] = p
 	}
-	mode := parser.SkipObjectResolution
+	mode := parser.SkipObjectResolution | parser.ParseComments
 	if strings.HasSuffix(name, "_test.go") {
 		mode |= parser.ImportsOnly
 	}

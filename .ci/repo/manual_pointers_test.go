@@ -38,7 +38,8 @@ func TestIndexListsEveryPage(t *testing.T) {
 		}
 	}
 	for _, page := range manualPages(t, root) {
-		if !slices.Contains(listed, page) {
+		isOfGroup := strings.Contains(textOf(t, root, page), groupSentence) // the architecture quotes it
+		if !isOfGroup && !slices.Contains(listed, page) {
 			t.Errorf("lab/docs/INDEX.md has no link to %s", page)
 		}
 	}

@@ -14,8 +14,8 @@ import (
 func TestScriptsNameRealPaths(t *testing.T) {
 	root := os.DirFS(top)
 	scripts := []string{
-		"Makefile", ".ci/run", ".ci/packages", ".ci/gotestsum", ".ci/like-mac", ".ci/one-address", ".ci/harness/check",
-		".ci/harness/export", ".github/workflows/ci.yml", ".github/workflows/release.yml",
+		"Makefile", ".ci/run", ".ci/packages", ".ci/generate", ".ci/gotestsum", ".ci/like-mac", ".ci/one-address",
+		".ci/harness/check", ".ci/harness/export", ".github/workflows/ci.yml", ".github/workflows/release.yml",
 	}
 	for _, script := range scripts {
 		for _, name := range missingPaths(root, textOf(t, root, script)) {

@@ -11,4 +11,6 @@
 // it. Such a connection begins with a request line and an answer line.
 //
 // Where no port of the relay can be reached, a [Tunnel] carries these connections over the relay's standard input and output.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package relay

@@ -1,6 +1,8 @@
 // Package bus is the chapter "Inside the bus". Its lessons count and decode the messages that cluster nodes exchange.
 //
 //	for _, ex := range bus.Lessons() { … }
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package bus
 
 import (

@@ -2,6 +2,8 @@
 // may do, and how separate nodes become a cluster.
 //
 //	for _, ex := range cluster.Lessons() { … }
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package cluster
 
 import (

@@ -2,6 +2,8 @@
 // data loss.
 //
 //	for _, ex := range clusterwork.Lessons() { … }
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package clusterwork
 
 import (

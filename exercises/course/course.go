@@ -12,6 +12,8 @@
 //     class plans then know its ID, and Continue returns to it.
 //  2. The screens lead one way, so most courses need no more. A new stage of that way needs an entry in
 //     tui/internal/page/welcome/main_menu.go, and a case in stageAfter in tui/internal/page/app/go_on.go.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package course
 
 import (

@@ -2,6 +2,8 @@
 // node, on the same 100 000 keys. It also compares who applies the rule: the client, a proxy or the servers.
 //
 //	for _, ex := range distribution.Lessons() { … }
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package distribution
 
 import (

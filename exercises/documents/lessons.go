@@ -10,6 +10,8 @@
 // requires an end that is as safe as its start: see safeEnd.
 //
 //	for _, ex := range documents.Lessons() { … }
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package documents
 
 import (

@@ -2,6 +2,8 @@
 // after one.
 //
 //	for _, ex := range failures.Lessons() { … }
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package failures
 
 import (

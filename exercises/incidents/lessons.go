@@ -2,6 +2,8 @@
 // shows the symptom, and NAME.fixed.scenario shows that the fix removes it.
 //
 //	for _, ex := range incidents.Lessons() { … }
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package incidents
 
 import (

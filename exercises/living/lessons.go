@@ -1,6 +1,8 @@
 // Package living is the chapter "Living with a cluster". It covers uneven load and replacing nodes.
 //
 //	for _, ex := range living.Lessons() { … }
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package living
 
 import (

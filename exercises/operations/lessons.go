@@ -2,6 +2,8 @@
 // limits, and manual failover.
 //
 //	for _, ex := range operations.Lessons() { … }
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package operations
 
 import (

@@ -7,4 +7,6 @@
 //	}
 //
 // The examples folder has two lessons to start from. They are tested like the built-in ones.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package own

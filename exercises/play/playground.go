@@ -3,6 +3,8 @@
 //
 //	play.Chapter()        // the playgrounds that the terminal program offers
 //	play.On(topology, s)  // a playground that begins with a scenario; it is an exercise like any other
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package play
 
 import (

@@ -10,6 +10,8 @@
 //
 // In a test, give each sweep a sub-test of its own. When redislab practice shows one run's prints, or plays it, it
 // can tell a sweep's runs without faults from the hand-placed fault only by their sub-test.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package practice
 
 import (

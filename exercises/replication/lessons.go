@@ -2,6 +2,8 @@
 // what happens when nodes fail, and PSYNC byte by byte.
 //
 //	for _, ex := range replication.Lessons() { … }
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package replication
 
 import (

@@ -5,6 +5,8 @@
 //
 // Topologies use Redis's default timeouts, 30 s and 180 s, which are shortened in real time. Steps and prose read
 // them from the run ({val:down-after}, {val:failover-timeout}).
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package sentinel
 
 import (

@@ -2,6 +2,8 @@
 // connect.
 //
 //	for _, ex := range single.Lessons() { … }
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package single
 
 import (

@@ -1,6 +1,8 @@
 // Package trouble is the chapter of challenges. The lab breaks something and tells the learner only the symptoms.
 //
 //	for _, ex := range trouble.Lessons() { … }
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package trouble
 
 import (

@@ -1,6 +1,8 @@
 // Package versions is the chapter on what has changed since Redis 7.0, and on running two versions together.
 //
 //	for _, ex := range versions.Lessons() { … }
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package versions
 
 import (

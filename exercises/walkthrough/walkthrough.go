@@ -7,6 +7,8 @@
 //
 // outlines.go and routes.go say which steps each section shows. They name sections by number. The routes' lessons are
 // in package documents.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package walkthrough
 
 import (

@@ -9,4 +9,6 @@
 // cluster members.
 //
 // The manual is lab/docs/COLLECT.md. It says which addresses are dialled, where passwords go, and what the files are.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package collect

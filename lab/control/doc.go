@@ -9,4 +9,6 @@
 //
 // The manual is lab/docs/LANGUAGES.md. It has the routes and their replies (lab/docs/LANGUAGES.md#the-http-api), and says which
 // of a program's processes can outlive the lab (lab/docs/LANGUAGES.md#when-your-command-ends).
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package control

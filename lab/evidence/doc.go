@@ -21,4 +21,6 @@
 // Misspelled directives and invalid values are found only if you set [Input.Checker].
 //
 // The manual is lab/docs/EXPLAIN.md. It has the formats of the input, the kinds of finding and the limits.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package evidence

@@ -2,4 +2,6 @@
 // be copied.
 //
 //	go test ./lab/examples -v
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package examples

@@ -16,7 +16,7 @@ import (
 )
 
 // The functions of this file are the examples in lab/docs/TESTS.md and lab/docs/EXPLORE.md.
-// go test ./lab -run TestManual -rewrite copies them there.
+// make generate PKG=./.ci/repo copies them there.
 
 // shop stands for a service under test.
 type shop struct{ redis.UniversalClient }

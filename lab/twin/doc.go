@@ -11,4 +11,6 @@
 // environment. It opens only the input, its base or override file, and what a named file refers to within its folder.
 //
 // The manual is lab/docs/WHATIF.md. It has the rules for each kind of input, the failures, the JSON and the limits.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package twin

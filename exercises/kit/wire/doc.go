@@ -5,4 +5,6 @@
 //	rep, err := c.PSync("?", -1)       // +FULLRESYNC <id> <offset>
 //	rdb, err := c.ReadSnapshot()       // the RDB, disk-backed or diskless
 //	cmd, err := c.ReadCommand()        // then the command stream
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package wire

@@ -7,4 +7,6 @@
 // A case is skipped if the backend lacks a capability that it needs.
 //
 // This package has no tests because it is a test suite. The tests of package inproc run it.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package conformance

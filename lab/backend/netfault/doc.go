@@ -12,4 +12,6 @@
 //	r, err := rule.ParseRule("cut m r replication")
 //	err = f.Apply(r)
 //	f.Heal()
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package netfault

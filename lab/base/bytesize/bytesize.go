@@ -1,6 +1,8 @@
 // Package bytesize reads and writes sizes in the units of redis.conf.
 //
 //	n, err := bytesize.Parse("20gb")
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package bytesize
 
 import (

@@ -9,6 +9,8 @@
 //	c.Pause()
 //	c.AfterFunc(10*time.Second, func() { fmt.Println("ten lab seconds later") })
 //	c.Step(10 * time.Second)
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package clock
 
 import (

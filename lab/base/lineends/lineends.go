@@ -2,6 +2,8 @@
 // file a CR stays, so that lines keep the numbers that grep gives them.
 //
 //	text, wasCROnly := lineends.ToLF("port 7001\rappendonly yes\r")
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package lineends
 
 import (

@@ -1,4 +1,6 @@
 // Package lists has the few functions on slices that package slices lacks.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package lists
 
 import "slices"

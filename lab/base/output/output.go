@@ -4,6 +4,8 @@
 //	err = file.Clear() // so that a run that fails leaves no earlier verdict
 //	…
 //	err = file.Write(printReport)
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package output
 
 import (

@@ -1,5 +1,7 @@
 // Package seal puts a checksum into a generated file, which later shows whether somebody has edited the file.
 // The checksum needs no other state, so it works wherever the file is moved.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package seal
 
 import (

@@ -5,6 +5,8 @@
 //
 // A password is recognized by its place in a URL, a setting, a flag or a Redis command, also if echo, printf or sed has it.
 // Sources are what the user has written, such as a scenario: the passwords that are recognized there are also hidden wherever else they appear.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package secret
 
 import (

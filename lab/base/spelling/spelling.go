@@ -1,4 +1,6 @@
 // Package spelling suggests the name that somebody has probably meant.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package spelling
 
 import (

@@ -6,6 +6,8 @@
 //		keywords := strings.Fields(textfile.Plain(line))
 //		…
 //	}
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package textfile
 
 import (

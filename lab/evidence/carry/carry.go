@@ -2,6 +2,8 @@
 //
 //	var f carry.Filter
 //	d, ok := f.Apply([]string{"requirepass", "hunter2"}) // requirepass secret-1
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package carry
 
 import (

@@ -5,6 +5,8 @@
 //	for _, e := range c.Refusals(checker) {
 //		fmt.Println(c.Describe(e).Text("node-1", "").En)
 //	}
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package configcheck
 
 import (

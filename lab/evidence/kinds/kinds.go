@@ -3,6 +3,8 @@
 //	if f.Kind == kinds.LinkDown { … }
 //
 // Programs select findings by the values, so those never change.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package kinds
 
 import (

@@ -1,4 +1,6 @@
 // Package rule describes faults on network links as plain data, and parses and formats them. Package netfault applies them.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package rule
 
 import (

@@ -3,6 +3,8 @@
 //
 //	t := bilingual.Text{En: "replica", Zh: "从节点"}
 //	t.In(bilingual.Zh) // 从节点
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package bilingual
 
 // Lang names a language.

@@ -1,4 +1,6 @@
 // Package cert creates a certificate authority and the certificates that it signs, as PEM files for labs and tests.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package cert
 
 import (

@@ -8,6 +8,8 @@
 //	err := files.Rename(f.Name(), "nodes.conf")
 //
 // Tests can enforce the same rule on Linux with t.Setenv(files.StrictVariable, "1").
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package files
 
 import (

@@ -1,5 +1,7 @@
 // Package product reports the version of the program that it is linked into, and recognizes the copies of our server that
 // `redislab programs` writes under Redis's names.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package product
 
 import (

@@ -4,6 +4,8 @@
 //	var q sparse.Queue
 //	q.WriteSparse(packet)
 //	n := q.Take(buf)
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package sparse
 
 import (

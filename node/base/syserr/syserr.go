@@ -3,6 +3,8 @@
 //	_, err := os.Open("/x/temp-123.rdb")
 //	err.Error()      // open /x/temp-123.rdb: no such file or directory
 //	syserr.Text(err) // No such file or directory
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package syserr
 
 import (

@@ -12,6 +12,8 @@
 //	}
 //
 // On systems other than Linux, these scheduling hints have no effect.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package thread
 
 import "time"

@@ -2,6 +2,8 @@
 // that the server loads. Verdicts and exit statuses are those of Redis's tools; the descriptions of damage are our own.
 //
 //	os.Exit(check.AOF(os.Args[1:], os.Stdin, os.Stdout))
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package check
 
 import (

@@ -2,6 +2,8 @@
 // commands from standard input, a prompt, --pipe, --scan, --bigkeys, --eval and most of --cluster. It refuses all other options.
 //
 //	os.Exit(cli.Main(os.Args[1:], os.Stdin, os.Stdout, os.Stderr, os.Getenv))
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package cli
 
 import (

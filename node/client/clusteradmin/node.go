@@ -4,6 +4,8 @@
 //	m := clusteradmin.Migration{From: a, To: b, Slots: []int{7}}
 //	err := m.Open(ctx)
 //	keys, err := m.Finish(ctx, await, otherMasters)
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package clusteradmin
 
 import (

@@ -4,4 +4,6 @@
 //	var s dialog.State
 //	s.Note([]string{"SELECT", "2"}, reply)
 //	s.Prompt("127.0.0.1:6379") // "127.0.0.1:6379[2]> "
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package dialog

@@ -9,6 +9,8 @@
 //
 // Its only I/O is reading through the Files passed to it. A Config is immutable: when the directives change, load a new one and use it for new
 // connections.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package secure
 
 import (

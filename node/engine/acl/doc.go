@@ -10,4 +10,6 @@
 //
 // A user's permissions are a list of selectors. The first holds the rules outside parentheses, and each "(…)" adds another. A command is allowed if a
 // single selector permits all of it. A connection keeps the *User that it authenticated as, and that user's rules change in place.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package acl

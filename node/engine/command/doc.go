@@ -12,6 +12,8 @@
 // The metadata is generated from real servers (see gen): table_*.go from Redis 7.0, and changes_*.go from what later versions added or changed. Where
 // no real server was available, redis8*.go has metadata taken from the documentation. added_in.go lists the release that introduced each command. The
 // descriptions in COMMAND DOCS and HELP are not generated; they are in docs_*.go. A command without a handler is unknown to the Table and to COMMAND.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package command
 
 //go:generate go run ./gen -dir .

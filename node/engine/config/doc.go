@@ -17,4 +17,6 @@
 //
 // A Set is plain data and has no lock, so its owner must guard it like the rest of its state. Sets share nothing, which lets any number of nodes run
 // in one process. Apart from expanding wildcards in include, the package does I/O only through the reader and the function passed to Parse.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package config

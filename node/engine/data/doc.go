@@ -14,4 +14,6 @@
 //	}
 //
 // Replies, error messages, keyspace events and propagated commands match Redis 7.0; oracle_test.go compares all four with a real server.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package data

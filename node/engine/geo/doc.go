@@ -10,6 +10,8 @@
 //
 // The longitude and latitude ranges are halved alternately, and each halving yields one bit. Positions that share their leading bits are close
 // together.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package geo
 
 // Point is a place, in degrees.

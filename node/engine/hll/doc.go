@@ -7,6 +7,8 @@
 // Each element is hashed. The low bits of the hash select one of 16384 registers, which records the longest run of zeros seen in the remaining bits.
 // A sketch starts out sparse, as runs of equal registers. It switches to the dense encoding, with 6 bits per register, when that is shorter or a
 // register's value grows too large.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package hll
 
 import (

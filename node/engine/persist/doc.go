@@ -5,4 +5,6 @@
 //	log := persist.NewAOF(persist.OS{}, host)
 //	log.Append(0, argv)  // under the node's lock, for each change
 //	err := log.Flush()   // before the replies leave
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package persist

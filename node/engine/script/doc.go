@@ -20,4 +20,6 @@
 // The compiler and virtual machine come from gopher-lua. This package corrects them where they differ from Redis's Lua
 // 5.1: package syntax parses the source, metamethods.go defines how operators treat operands of the wrong type, and all
 // libraries are implemented here. node/DIFFERENCES.md#lua-scripts lists the differences that remain.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package script

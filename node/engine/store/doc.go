@@ -9,4 +9,6 @@
 //	if o := db.Get([]byte("greeting")); o != nil {
 //		fmt.Println(o.Text())
 //	}
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package store

@@ -11,4 +11,6 @@
 //	}
 //
 // Entries are stored in blocks of about a hundred. Each block is a listpack in Redis's layout, which is written to RDB files unchanged.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package stream

@@ -1,4 +1,3 @@
-// Package wiretest tests whole nodes through their connections, and compares them with real servers.
 package wiretest
 
 import (

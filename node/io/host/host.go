@@ -15,6 +15,8 @@
 //	})
 //
 // This is the only way in, so all parts of a node freeze or stop at the same time.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package host
 
 import (

@@ -9,6 +9,8 @@
 //	links.Accept(listener, func(conn net.Conn) { links.Serve(8, conn) }) // machine.Receive(8, request)
 //
 // All of these methods must be called with the execution lock held ("inside", see package host). A frozen node neither sends nor receives.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package link
 
 import (

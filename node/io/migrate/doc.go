@@ -5,4 +5,6 @@
 //		job.Transfer(ctx, dial, false)
 //	}
 //	pool.Put(job, now)
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package migrate

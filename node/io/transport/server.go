@@ -7,6 +7,8 @@
 //
 // All clients with pending input are served under a single acquisition of the execution lock. Work that must happen before their replies are sent,
 // such as writing the append-only file, belongs in the node's Leaving hook, before it calls Notify and EndBatch.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package transport
 
 import (

@@ -28,4 +28,6 @@
 //
 // A Machine has a part for each subject with its own state: members, slots, links, health, failures, the election and the manual failover.
 // core.go has what they share.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package cluster

@@ -7,4 +7,6 @@
 //	for _, out := range f.Drain() { … } // Dial: connect, then Step with LinkUp or LinkDown
 //
 //	if node.History().PsyncRefusal(id, offset, backlog) == "" { … } // +CONTINUE
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package repl

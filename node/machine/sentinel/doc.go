@@ -33,4 +33,6 @@
 // subscriber connections, because the machine keeps track of what it expects. It ignores inputs for connections that it has closed.
 //
 // View returns everything that the machine knows, including why no failover is currently happening for each master.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package sentinel

@@ -10,4 +10,6 @@
 //
 // The state machines run here with the same inputs and outputs as in a real node: Sentinel wraps a sentinel.Machine, and Cluster wraps a
 // cluster.Machine. Redis stands in for the servers that a sentinel monitors.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package sim

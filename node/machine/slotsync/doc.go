@@ -18,4 +18,6 @@
 //	learns the owner from the bus, resumes
 //
 // Until the last step the source owns all data, so after any failure the target only has to delete its copy.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package slotsync

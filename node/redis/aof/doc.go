@@ -8,4 +8,6 @@
 //			…
 //		}
 //	}
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package aof

@@ -13,4 +13,6 @@
 //	0 "RCmb"   4 total length   8 version   10 port   12 type   14 gossip entries
 //	16 current epoch   24 config epoch   32 replication offset   40 sender   80 slots   2128 its master
 //	2168 IP address   2214 extensions   2246 plain port   2248 bus port   2250 flags   2252 state   2253 message flags
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package bus

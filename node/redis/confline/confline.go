@@ -4,6 +4,8 @@
 //	for line := range confline.All(`"Replica-Priority" '0'`) {
 //		fmt.Println(line.Name(), line.Args()) // replica-priority [0]
 //	}
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package confline
 
 import (

@@ -8,6 +8,8 @@
 //	}
 //
 // This package is only wiring; the tests of package inproc cover it.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package event
 
 // The kinds of events.

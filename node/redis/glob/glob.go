@@ -2,6 +2,8 @@
 // [a-c] and [^a-c] are character classes, and \ escapes the next byte.
 //
 //	glob.Match("user:[0-9]*", "user:17", false) // true
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package glob
 
 import "strings"

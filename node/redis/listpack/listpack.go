@@ -11,6 +11,8 @@
 //		e, at = listpack.At(p, at)
 //		fmt.Println(string(e.Append(nil)))
 //	}
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package listpack
 
 import (

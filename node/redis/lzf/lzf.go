@@ -4,6 +4,8 @@
 //	packed := p.Pack(text) // nil if it is not worth it
 //	out := make([]byte, len(text))
 //	err := lzf.Unpack(out, packed)
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package lzf
 
 import (

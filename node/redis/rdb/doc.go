@@ -29,4 +29,6 @@
 //
 // The input is untrusted. A declared length counts only as far as the bytes actually arrive, packed structures are validated in full, and every error
 // reports its position and cause.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package rdb

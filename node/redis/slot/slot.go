@@ -6,6 +6,8 @@
 //	var own slot.Set
 //	own.Add(0, 5460)
 //	own.String() // "0-5460"
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package slot
 
 import "bytes"

@@ -11,6 +11,8 @@
 // A node that is not restricted to one version speaks [All]. It offers every feature, behaves like the newest Redis that it was compared with, and
 // writes data that Redis 7.0 can read. That is why there are three checks: [Version.Offers], [Version.Behaves] and [Version.Writes]. For any other
 // version, all three give the same answer.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package version
 
 import (

@@ -4,6 +4,8 @@
 //	for _, r := range view.Masters[0].Why {
 //		fmt.Println(r.Rule, r) // not-down no reply for 0.1s; the master counts as down after 30.0s
 //	}
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package why
 
 import (

@@ -8,6 +8,8 @@
 //
 //	port := freeport.For(t)
 //	cmd := exec.Command("redis-server", "--port", strconv.Itoa(port))
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package freeport
 
 import (

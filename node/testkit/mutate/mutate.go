@@ -13,6 +13,8 @@
 // Pass -mutants-seed 2 to get a different set of mutations.
 //
 // Only tests import it.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package mutate
 
 import (

@@ -7,6 +7,8 @@
 //	passed, out := tests.Run(t, "one vote is enough", "-test.run", "^TestChaos$")
 //
 // Only tests import it.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package planted
 
 import (

@@ -9,6 +9,8 @@
 // otherwise. See package testset.
 //
 // The server on PATH is Redis 7.0. [OpenOf] does the same for later versions, each in its own folder.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package recording
 
 import (

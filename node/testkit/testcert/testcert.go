@@ -6,6 +6,8 @@
 //	client := redis.NewClient(&redis.Options{Addr: addr, TLSConfig: ca.Issue("client").Config()})
 //
 // This package is only wiring; the tests of package secure cover it.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package testcert
 
 import (

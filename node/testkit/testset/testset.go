@@ -13,6 +13,8 @@
 // such a skip, and of a flaky test.
 //
 // For macOS, call [NeedAddress] before you use 127.0.0.2, and put Unix sockets in [SocketDir].
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package testset
 
 import (

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"redislab/lab/backend"
-	"redislab/lab/internal/commands/readonly"
+	"redislab/lab/internal/faults/readonly"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )

@@ -7,4 +7,6 @@
 //
 // To avoid repeated lookups at run time, the parser also resolves whatever cannot change while a script runs: the functions behind global names, and
 // the location of the script's arguments.
+//
+// The manual doesn't show this package's names, so it promises nothing.
 package syntax

@@ -48,10 +48,10 @@ func CompareText(t testing.TB, name, got string) {
 	}
 	want, err := os.ReadFile(path)
 	if err != nil {
-		t.Fatalf("%v (go test -update writes it)", err)
+		t.Fatalf("%v (make generate writes it)", err)
 	}
 	if diff := cmp.Diff(string(want), got); diff != "" {
-		t.Errorf("%s changed (-want +got; go test -update accepts it):\n%s", name, diff)
+		t.Errorf("%s changed (-want +got; make generate accepts it):\n%s", name, diff)
 	}
 }
 

@@ -1,0 +1,2 @@
+// Package wiretest tests whole nodes through their connections, and compares them with real servers.
+package wiretest
