@@ -15,8 +15,8 @@
 //  2. internal/part/clients/input.go splits the bytes into commands, with the parser in package resp.
 //  3. ProcessCommand in package dispatch finds the command's Spec in package command. It refuses the command if, for
 //     example, the client hasn't logged in or another node owns the key.
-//  4. The handler in engine/data/strings_set.go stores the value in the keyspace, and appends +OK to the client's output.
-//     A handler never sees a socket, a file or a replica.
+//  4. The handler in engine/data/strings_set.go stores the value in the keyspace, and appends +OK to the client's
+//     output. A handler never sees a socket, a file or a replica.
 //  5. Package propagation passes the change to the append-only file and to the replicas.
 //  6. FlushBatch in package dispatch writes the append-only file, if enabled. Only then does the transport send the
 //     batch's replies, in one write.

@@ -129,8 +129,8 @@ func rulesOfLab() []importRule {
 		[]string{"lab/backend/netfault"},
 		[]string{"lab/backend"},
 		[]string{"lab/internal/runtime/..."},
-		[]string{"lab/internal/nodes/...", "lab/internal/clients/..."},
-		[]string{"lab/internal/faults/..."},
+		[]string{"lab/internal/nodes/..."},
+		[]string{"lab/internal/clients/...", "lab/internal/faults/..."},
 		[]string{"lab/internal/commands/..."},
 		[]string{"lab"},
 	), []importRule{

@@ -1,6 +1,7 @@
-// Package backend defines the contract between a lab and the place where its nodes run. A [Backend] gives each [NodeSpec] an address,
-// launches it as an [Instance], and reports its [Capabilities]. Packages lab/inproc, lab/proc and docker implement the contract, and
-// lab/backend/conformance checks an implementation.
+// Package backend defines the contract between a lab and the place where its nodes run, above the network that
+// cuts and delays their links. A [Backend] gives each [NodeSpec] an address, launches it as an [Instance], and reports
+// its [Capabilities]. Packages lab/inproc, lab/proc and docker implement the contract, and lab/backend/conformance
+// checks an implementation.
 package backend
 
 import (

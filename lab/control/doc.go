@@ -1,5 +1,5 @@
-// Package control serves a lab's command language over HTTP, for tests and services in any language, and runs such programs with the lab's
-// addresses in their environment:
+// Package control serves a lab's command language over HTTP, for `up` and `ctl`, and runs programs in any language with
+// the lab's addresses in their environment.
 //
 //	s, err := control.Serve(l, control.Options{})
 //	defer s.Close()

@@ -1,5 +1,5 @@
-// Package evidence explains a Redis deployment that no lab runs, from its logs, its configuration files and pasted
-// replies.
+// Package evidence has the rules and repairs of `explain`, `watch` and the playground, which judge a Redis deployment
+// by its logs, its configuration files and its replies.
 //
 //	var in evidence.Input
 //	err := in.AddPaths("logs", "nodes.txt")

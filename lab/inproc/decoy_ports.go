@@ -10,7 +10,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/explore"
-	"redislab/lab/internal/sockets/decoy"
+	"redislab/lab/internal/nodes/decoy"
 	"redislab/node/base/syserr"
 )
 

@@ -22,9 +22,9 @@ import (
 	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/internal/clients/idle"
+	"redislab/lab/internal/nodes/decoy"
 	"redislab/lab/internal/runtime/caller"
 	"redislab/lab/internal/runtime/simtime"
-	"redislab/lab/internal/sockets/decoy"
 	"redislab/lab/say"
 )
 

@@ -1,4 +1,5 @@
-// Package twin builds a lab's topology from the files of a real deployment, and finds out which single failures it survives.
+// Package twin builds a lab's topology from the files of a real deployment, and finds out for `whatif` which single
+// failures it survives.
 //
 //	tw, err := twin.Load(twin.Options{}, "conf")
 //	topology, err := tw.Topology()

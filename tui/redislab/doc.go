@@ -1,4 +1,4 @@
-// Command redislab is a lab for Redis. It teaches lessons on live nodes in the terminal, and can also run the same
+// Command redislab is the terminal program's main package. It teaches lessons on live nodes, and can also run the same
 // lessons headless.
 //
 //	redislab                                   opens the terminal program

@@ -1,5 +1,5 @@
-// Package page holds what all pages share: size, theme, language and key bindings. A page gets a Common, and
-// implements [Page]:
+// Package page has a sub-package for each screen or report, and holds what they share: size, theme, language and key
+// bindings. A page gets a Common, and implements [Page]:
 //
 //	c := page.NewCommon(theme, kit.En)
 //	c.SetSize(80, 24)

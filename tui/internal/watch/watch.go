@@ -1,5 +1,6 @@
-// Package watch is the source of views of Redis nodes that no lab runs. It polls them with package collect, reads the logs of those on
-// this machine, and has the rules of package evidence judge what it saw.
+// Package watch has the logic of `redislab watch`, whose screen is page/follow. It polls nodes that no lab runs with
+// package collect, reads the logs of those on this machine, and has the rules of package evidence judge what it
+// saw.
 //
 //	w := watch.Start(ctx, watch.Options{Scan: watch.NewScanner().Scan})
 //	defer w.Close()

@@ -12,7 +12,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab/internal/clients/goredis"
-	"redislab/lab/internal/sockets/decoy"
+	"redislab/lab/internal/nodes/decoy"
 	"redislab/lab/internal/sockets/socket"
 	"redislab/lab/say"
 )
