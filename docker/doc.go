@@ -35,12 +35,4 @@
 // only before the first call of testcontainers-go, so create networks with [NewNetwork].
 //
 // The manual is docker/TESTS.md. The images, and this folder's other files, are in docker/REFERENCE.md.
-//
-// # Sub-packages
-//
-//	relay                 carries connections into and out of the containers' network
-//	relay/redislab-relay  the helper program that does so inside the containers
-//	internal/mirror       copies a folder to and from a container that can't mount it
-//	internal/engine       chooses the Docker engine
-//	kubernetes            the manifests, and their tests in a module of their own
 package docker

@@ -4,7 +4,6 @@ import (
 	"io/fs"
 	"os"
 	"regexp"
-	"strings"
 	"testing"
 )
 
@@ -28,19 +27,6 @@ func TestManualArchitectureNamesRealCode(t *testing.T) {
 			if err != nil || !regexp.MustCompile(`(?m)^func (\(.*?\) )?`+function+`\(`).Match(code) {
 				t.Errorf("the page says that %s has the function %s, but it doesn't (%v)", name, function, err)
 			}
-		}
-	}
-}
-
-// The architecture has tables for the other three folders.
-func TestDocsListEverySubpackage(t *testing.T) {
-	for _, name := range readModule(t).names() {
-		folder, below, ok := strings.Cut(name, "/")
-		if !ok || folder != "docker" && folder != "exercises" {
-			continue
-		}
-		if !strings.Contains(textOf(t, os.DirFS(top), folder+"/doc.go"), "//\t"+below+" ") {
-			t.Errorf("%s/doc.go does not list %s, want a line for every sub-package", folder, below)
 		}
 	}
 }

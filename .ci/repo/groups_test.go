@@ -11,15 +11,15 @@ import (
 	"testing"
 )
 
-// TestManualMapsEveryFolder compares the architecture's tables with what the folders say of themselves.
+// TestManualMapsEveryFolder compares the architecture's lists with what the folders say of themselves.
 func TestManualMapsEveryFolder(t *testing.T) {
 	m := readModule(t)
-	for _, name := range []string{"node", "lab", "tui"} {
-		table := "| folder | what it does | packages below it |\n| --- | --- | --- |\n"
-		for _, folder := range m.mainFolders(name) {
-			table += fmt.Sprintf("| `%s` | %s | %s |\n", folder, m.purposeOf(t, folder), m.namesBelow(folder))
+	for _, name := range []string{"node", "lab", "exercises", "tui", "docker"} {
+		list := ""
+		for _, folder := range m.foldersBelow(name) {
+			list += fmt.Sprintf("%s- `%s` %s\n", indentOf(folder), folder, m.purposeOf(t, folder))
 		}
-		generatedSection{".github/ARCHITECTURE.md", "folders of " + name, table}.check(t)
+		generatedSection{".github/ARCHITECTURE.md", "folders of " + name, list}.check(t)
 	}
 }
 
@@ -53,20 +53,34 @@ func TestFoldersStayFew(t *testing.T) {
 	}
 }
 
-// mainFolders returns the folders with Go code that lie directly in one of the five, or in its folder internal.
-func (m modulePackages) mainFolders(topFolder string) (folders []string) {
-	for _, name := range m.names() {
-		parts := strings.Split(name, "/")
-		if parts[0] != topFolder || len(parts) == 1 {
+// foldersBelow returns the packages and groups below a folder, in the order of a tree.
+func (m modulePackages) foldersBelow(topFolder string) (folders []string) {
+	for name := range m {
+		if !strings.HasPrefix(name, topFolder+"/") || !isOnMap(name) {
 			continue
 		}
-		depth := 2
-		if parts[1] == "internal" {
-			depth = 3
+		for ; name != topFolder; name = path.Dir(name) {
+			if isOnMap(name) {
+				folders = append(folders, name)
+			}
 		}
-		folders = append(folders, path.Join(parts[:depth]...))
 	}
+	slices.SortFunc(folders, func(a, b string) int {
+		return slices.Compare(strings.Split(a, "/"), strings.Split(b, "/"))
+	})
 	return slices.Compact(folders)
+}
+
+// isOnMap reports whether a folder needs a sentence. Examples, other modules and folders named internal don't.
+func isOnMap(folder string) bool {
+	_, err := os.Stat(fromTop(folder + "/go.mod"))
+	isExample := strings.Contains(folder, "/examples/")
+	return err != nil && !isExample && path.Base(folder) != "internal"
+}
+
+// indentOf returns the spaces that put a folder below its group in a Markdown list.
+func indentOf(folder string) string {
+	return strings.Repeat("  ", strings.Count(strings.ReplaceAll(folder, "/internal/", "/"), "/")-1)
 }
 
 // groupSentence begins the sentence in a group's README.md.
@@ -80,7 +94,7 @@ func (m modulePackages) purposeOf(t *testing.T, folder string) string {
 		if len(words) < 3 {
 			t.Fatalf("%s has no package comment", folder)
 		}
-		return words[2]
+		return strings.TrimSuffix(strings.TrimSuffix(words[2], "."), ":") + "."
 	}
 	readme, _ := os.ReadFile(fromTop(folder + "/README.md")) // a missing file has no such sentence either
 	_, sentence, ok := strings.Cut(string(readme), groupSentence)
@@ -88,17 +102,6 @@ func (m modulePackages) purposeOf(t *testing.T, folder string) string {
 		t.Fatalf(`%s needs a README.md with one sentence that begins "This group holds"`, folder)
 	}
 	return strings.TrimSpace(sentence)
-}
-
-// namesBelow lists the packages below a folder, by their last names.
-func (m modulePackages) namesBelow(folder string) string {
-	var names []string
-	for _, name := range m.names() {
-		if strings.HasPrefix(name, folder+"/") {
-			names = append(names, path.Base(name))
-		}
-	}
-	return strings.Join(names, ", ")
 }
 
 // comment returns the package's comment.

@@ -1,4 +1,5 @@
-// Package bus is the chapter "Inside the bus". Its lessons count and decode the messages that cluster nodes exchange.
+// Package bus is the chapter "Inside the bus", on what cluster nodes send each other. Its lessons count and decode the
+// messages that cluster nodes exchange.
 //
 //	for _, ex := range bus.Lessons() { … }
 //

@@ -1,5 +1,5 @@
-// Package cluster is the chapter on setting up a Redis Cluster. It covers slots and their owners, redirections, what replicas
-// may do, and how separate nodes become a cluster.
+// Package cluster is the chapter on setting up a Redis Cluster, and has the tour. It covers slots and their owners,
+// redirections, what replicas may do, and how separate nodes become a cluster.
 //
 //	for _, ex := range cluster.Lessons() { … }
 //

@@ -1,5 +1,5 @@
-// Package clusterwork is the chapter "A cluster at work". It covers failovers, resharding under load, network partitions and
-// data loss.
+// Package clusterwork is the chapter "A cluster at work", on failovers and resharding. It covers failovers, resharding
+// under load, network partitions and data loss.
 //
 //	for _, ex := range clusterwork.Lessons() { … }
 //

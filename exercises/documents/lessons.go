@@ -1,5 +1,6 @@
-// Package documents is the chapter "Build and keep". It has the main routes through the five source documents,
-// with their commands, keys and terms. Package walkthrough puts the steps into the documents' sections.
+// Package documents is the chapter "Build and keep": the hands-on lessons and tasks of the five documents. It has the
+// main routes through the five source documents, with their commands, keys and terms. Package walkthrough puts the
+// steps into the documents' sections.
 //
 // A learner may leave at any step, and come back to the same nodes. So no step uses the events of an earlier
 // one, each Do may run twice, and a step lists every role that it uses. A learner may also take another route than the

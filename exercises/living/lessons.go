@@ -1,4 +1,5 @@
-// Package living is the chapter "Living with a cluster". It covers uneven load and replacing nodes.
+// Package living is the chapter "Living with a cluster", on uneven load and replacing nodes. It covers uneven load and
+// replacing nodes.
 //
 //	for _, ex := range living.Lessons() { … }
 //

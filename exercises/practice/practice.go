@@ -1,4 +1,5 @@
-// Package practice is the course in which the learner writes a Redis client, and a test breaks Redis under it.
+// Package practice has the Go exercises, in which the learner writes a Redis client and a test breaks Redis under it:
+// their texts, hints and starters.
 //
 //	for _, ex := range practice.Exercises() {
 //		fmt.Println(ex.ID, ex.Title.In(say.En), ex.File)

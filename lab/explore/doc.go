@@ -1,6 +1,6 @@
-// Package explore searches for faults that a program doesn't survive, and has the logic of `drill`. The search
-// generates fault schedules from a seed and plays them against the program in simulated time. When one fails, it
-// reduces the schedule to the fewest steps and explains it. Tests use it through inproc.Explore:
+// Package explore is the fault search, which looks for faults that a program doesn't survive, and also plays the faults
+// of `drill`. The search generates fault schedules from a seed and plays them against the program in simulated time.
+// When one fails, it reduces the schedule to the fewest steps and explains it. Tests use it through inproc.Explore:
 //
 //	inproc.Explore(t, lab.Sentinel(3, 2), func(t *testing.T, l *lab.Lab) {
 //		c := redis.NewFailoverClient(&redis.FailoverOptions{ // with your service's options, including its retries

@@ -1,4 +1,4 @@
-// Package inproc runs a lab's nodes in this process.
+// Package inproc runs a lab's nodes in this process, in real or simulated time.
 //
 // [New] gives them loopback TCP, so that redis-cli and any other program can connect, and a clock that can be paused, stepped and sped
 // up. [Sim] gives them an in-memory network, for use inside a testing/synctest bubble. There, waiting for minutes takes milliseconds:

@@ -1,4 +1,5 @@
-// Package view describes what can be seen of a Redis deployment, as plain data and pure functions. It needs no lab, network or clock.
+// Package view describes what can be seen of a Redis deployment, as plain data and pure functions: views, events, a
+// failover's stages and why none happens. It needs no lab, network or clock.
 //
 //   - Replies become a [View]: [ParseInfo] and [NodeView.ReadInfo], [ParseWatch] for sentinels, [ParseCluster].
 //   - Log lines become events: [LogReader], [ParseLogLine].

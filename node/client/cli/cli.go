@@ -1,5 +1,6 @@
-// Package cli is the redis-cli of the image. It covers what containers use redis-cli for: single commands and health checks,
-// commands from standard input, a prompt, --pipe, --scan, --bigkeys, --eval and most of --cluster. It refuses all other options.
+// Package cli is our redis-cli, with its options and the subcommands of --cluster. It covers what containers use
+// redis-cli for: single commands and health checks, commands from standard input, a prompt, --pipe, --scan, --bigkeys,
+// --eval and most of --cluster. It refuses all other options.
 //
 //	os.Exit(cli.Main(os.Args[1:], os.Stdin, os.Stdout, os.Stderr, os.Getenv))
 //

@@ -1,5 +1,6 @@
-// Package command describes commands. A Spec holds a command's metadata (name, arity, flags, key positions), a Table looks up Specs by name, and a
-// Ctx is what a handler receives. The handlers live in node/engine/data and node; NewTable binds them to Specs by name.
+// Package command describes commands: their arity, flags, keys and documentation, and the errors that several share. A
+// Spec holds a command's metadata (name, arity, flags, key positions), a Table looks up Specs by name, and a Ctx is
+// what a handler receives. The handlers live in node/engine/data and node; NewTable binds them to Specs by name.
 //
 //	table, err := command.NewTable(version.All, data.Handlers(), map[string]command.Handler{"config|get": configGet})
 //	argv := [][]byte{[]byte("get"), []byte("k")}

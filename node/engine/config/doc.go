@@ -1,5 +1,6 @@
-// Package config models redis.conf as data. One table lists every directive of Redis 7.0, and drives the parsing of configuration files and of
-// redis-server's command line as well as CONFIG GET, CONFIG SET and CONFIG REWRITE.
+// Package config models redis.conf as data: each directive with its values and default. One table lists every directive
+// of Redis 7.0, and drives the parsing of configuration files and of redis-server's command line as well as CONFIG GET,
+// CONFIG SET and CONFIG REWRITE.
 //
 //	set, err := config.Parse(os.Args[1:], os.Stdin, os.ReadFile)
 //	var fatal *config.FatalError

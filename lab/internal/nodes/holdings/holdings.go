@@ -1,5 +1,6 @@
-// Package holdings is the lab's judge of data. It says whether one copy of a data set has every write of another one,
-// deletions included. A copy is a node's memory, or some of its files.
+// Package holdings is the lab's judge of data, which says whether another node has every write of a node. It says
+// whether one copy of a data set has every write of another one, deletions included. A copy is a node's memory, or some
+// of its files.
 //
 //	saved, err := holdings.LayoutOf(setting).Read(os.DirFS(folder))
 //	if holdings.Has(holdings.InMemory(master), saved.Copy) != holdings.Yes {

@@ -1,5 +1,5 @@
-// Package console is a small redis-cli. It sends typed lines to any node, over one connection per node, and prints replies
-// as redis-cli does on a terminal.
+// Package console is the small redis-cli at a lesson's prompt, which sends commands and shows their replies. It sends
+// typed lines to any node, over one connection per node, and prints replies as redis-cli does on a terminal.
 //
 // A Client can be used on its own:
 //

@@ -1,6 +1,6 @@
-// Package diagnosis says why a lab's nodes don't work. It has no rules of its own: it hands the nodes' logs, files and
-// replies to package evidence, keeps the findings that matter in a lab, and merges them with the view's reasons for a
-// blocked failover. The next steps come from there too.
+// Package diagnosis says in a playground or challenge why a lab's nodes don't work. It has no rules of its own: it
+// hands the nodes' logs, files and replies to package evidence, keeps the findings that matter in a lab, and merges
+// them with the view's reasons for a blocked failover. The next steps come from there too.
 //
 //	var d diagnosis.Diagnoser
 //	for range time.Tick(time.Second) {

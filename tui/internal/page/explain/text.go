@@ -1,4 +1,4 @@
-// Package explain shows an [evidence.Report], with the lab's own pictures, or a twin's report, as text or as an HTML page.
+// Package explain shows the reports of `explain` and `whatif`, with the lab's own pictures, as text or as an HTML page.
 //
 //	err := explain.Page{Report: report, Lang: say.En, Width: 100}.WriteText(os.Stdout, theme)
 package explain

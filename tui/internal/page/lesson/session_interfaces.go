@@ -1,5 +1,6 @@
-// Package lesson is the page for taking one lesson. It shows the live topology and, below it, one transcript that ends
-// in one prompt. Model.enterAction decides what enter does there.
+// Package lesson is the page for taking one lesson or using a playground, with its prompt, menus and panes. It shows
+// the live topology and, below it, one transcript that ends in one prompt. Model.enterAction decides what enter does
+// there.
 //
 // It drives a Session. In the real program, the Session is a kit.Runner on a lab; tests use a fake without nodes:
 //

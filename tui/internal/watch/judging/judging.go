@@ -1,6 +1,6 @@
-// Package judging follows the findings of package evidence over time. It says which findings are the same, when one is
-// more than a passing state, and how long one stays after the rules have stopped finding it. The caller brings the
-// clock and the findings, so it serves both redislab watch and a lab.
+// Package judging decides when `watch` and the playground show a finding of package evidence, and when it goes. It says
+// which findings are the same, when one is more than a passing state, and how long one stays after the rules have
+// stopped finding it. The caller brings the clock and the findings, so it serves both redislab watch and a lab.
 //
 //	f := judging.See(&earlier, found.Kind, found.Nodes, now)
 //	f.IsShown = f.IsShown || f.HasSettled(now, now, changedAt)
