@@ -1,4 +1,4 @@
-// Package cmdline parses the command lines that people paste from a terminal or a tutorial: quotes, loops, braces, and
+// Package cmdline parses the command lines that people paste from a terminal or a tutorial: quotes, braces, and
 // the filters after a pipe. It is not a shell, and runs nothing.
 //
 //	calls, err := cmdline.Parse("$ ./redis-cli -p 7001 cluster nodes | grep myself  # its ID")
