@@ -75,7 +75,7 @@ func conclusionsOf(r *evidence.Report) string {
 		lines = append(lines, fmt.Sprint(n.Addrs, n.Role, n.Master != "", n.IDs, n.Version, n.Slots, len(n.Settings)))
 	}
 	for _, f := range slices.Concat(r.Findings, r.Unknowns) {
-		lines = append(lines, f.Kind)
+		lines = append(lines, string(f.Kind))
 	}
 	slices.Sort(lines)
 	return strings.Join(lines, "\n")

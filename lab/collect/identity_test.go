@@ -56,7 +56,7 @@ func TestUnreachableAddresses(t *testing.T) {
 func currentKinds(r *evidence.Report) (kinds []string) {
 	for _, f := range slices.Concat(r.Findings, r.Unknowns) {
 		if f.Tense.IsCurrent() {
-			kinds = append(kinds, f.Kind)
+			kinds = append(kinds, string(f.Kind))
 		}
 	}
 	return kinds

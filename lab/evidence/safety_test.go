@@ -34,10 +34,10 @@ func importsOf(t *testing.T, dir string) []string {
 }
 
 func TestNothingCanDialOrRun(t *testing.T) {
-	safe := strings.Fields(`lab/base/bytesize lab/evidence/carry lab/evidence/internal/clienterror lab/evidence/configcheck
-		lab/evidence/kinds lab/base/lineends lab/base/lists lab/evidence/internal/runbook lab/base/seal lab/say
-		lab/base/secret lab/base/textfile lab/verdict lab/view node/redis/confline node/redis/event node/redis/rdb node/resp node/redis/version
-		node/redis/why`)
+	safe := strings.Fields(`lab/base/bytesize lab/base/lineends lab/base/lists lab/base/seal lab/base/secret
+		lab/base/textfile lab/evidence/carry lab/evidence/configcheck lab/evidence/kinds lab/internal/nodes/holdings
+		lab/say lab/verdict lab/view lab/view/rule
+		node/redis/confline node/redis/event node/redis/rdb node/redis/version node/redis/why node/resp`)
 	mayDial := regexp.MustCompile(`^(net|net/http|os/exec|syscall)$|^(lab|node)\b|redis`)
 	dirs, err := filepath.Glob("internal/*")
 	check(t, err)

@@ -124,7 +124,8 @@ func TestRealRedisJudgesTornFileAlike(t *testing.T) {
 	}
 }
 
-// BenchmarkRealDataSet measures the rates in node/stand_in_data.go on redis-server. It reports the server's CPU time, since other work on the
+// BenchmarkRealDataSet measures the rates in node/internal/part/storage/stand_in.go on redis-server.
+// It reports the server's CPU time, since other work on the
 // machine changes that least.
 func BenchmarkRealDataSet(b *testing.B) {
 	for _, compression := range []string{"yes", "no"} {

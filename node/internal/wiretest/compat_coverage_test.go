@@ -63,7 +63,7 @@ func recordedCommands(t *testing.T) map[string]bool {
 			}
 			for _, e := range all {
 				for _, line := range successfulCommands(e) {
-					if folder == "cluster/" {
+					if folder == "machine/cluster/" {
 						line = "cluster " + line
 					}
 					words := append(strings.Fields(strings.ToLower(line)), "", "")

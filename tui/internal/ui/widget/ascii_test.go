@@ -12,13 +12,9 @@ import (
 
 // TestToASCII checks all screens that tests keep: only letters and Chinese punctuation may need more than ASCII.
 func TestToASCII(t *testing.T) {
-	var screens []string
-	for _, folders := range []string{"../../*/testdata", "../../*/*/testdata"} {
-		found, err := filepath.Glob(folders + "/*.txt")
-		if err != nil || len(found) == 0 {
-			t.Fatalf("%d screens in %s (%v), want some", len(found), folders, err)
-		}
-		screens = append(screens, found...)
+	screens, err := filepath.Glob("../../*/*/testdata/*.txt")
+	if err != nil || len(screens) == 0 {
+		t.Fatalf("%d screens (%v), want some", len(screens), err)
 	}
 	for _, name := range screens {
 		text, err := os.ReadFile(name)
