@@ -5,7 +5,7 @@ package cli
 // The manual shows commands with their real output, in code blocks of the language "console". TestManual runs each such transcript, and
 // fails if the output differs. To bring the pages up to date, or to fill a new block that has only commands:
 //
-//	REDISLAB_TESTS=release go test ./tui/internal/cli -run 'TestManual$/lab_EXPLAIN' -rewrite
+//	REDISLAB_TESTS=release go test ./tui/internal/cli -run 'TestManual$/lab_docs_EXPLAIN' -rewrite
 //
 // A line that begins with "$ " is a command, and a backslash continues it. The lines below it are its standard output and error, and a
 // line "…" stands for any number of omitted lines. A command must succeed, unless "$ echo $?" follows it.
