@@ -18,14 +18,16 @@ import (
 
 // The class server speaks SSH through x/crypto. Older releases have CVE-2026-56854, CVE-2026-56855 and CVE-2026-78662.
 func TestCryptoHasItsSecurityFixes(t *testing.T) {
-	if got, want := requiredVersion(t, "go.mod", "golang.org/x/crypto"), []int{0, 62, 0}; slices.Compare(got, want) < 0 {
+	got, want := requiredVersion(t, fromTop("go.mod"), "golang.org/x/crypto"), []int{0, 62, 0}
+	if slices.Compare(got, want) < 0 {
 		t.Errorf("go.mod requires x/crypto %v, want at least %v", got, want)
 	}
 }
 
 // Adding the lab must not raise the version of go-redis in somebody's module.
 func TestHarnessAllowsOldGoRedis(t *testing.T) {
-	if got, want := requiredVersion(t, ".ci/harness/go.mod.txt", goRedisModule), []int{9, 7, 0}; !slices.Equal(got, want) {
+	got, want := requiredVersion(t, fromTop(".ci/harness/go.mod.txt"), goRedisModule), []int{9, 7, 0}
+	if !slices.Equal(got, want) {
 		t.Errorf("the harness requires go-redis %v, want %v", got, want)
 	}
 }
@@ -34,8 +36,8 @@ func TestHarnessAllowsOldGoRedis(t *testing.T) {
 func TestHarnessWithDockerFollowsOurVersions(t *testing.T) {
 	const moby = "github.com/moby/moby/"
 	for _, module := range []string{"github.com/testcontainers/testcontainers-go", moby + "api", moby + "client"} {
-		got := requiredVersion(t, ".ci/harness/docker/go.mod.txt", module)
-		want := requiredVersion(t, "go.mod", module)
+		got := requiredVersion(t, fromTop(".ci/harness/docker/go.mod.txt"), module)
+		want := requiredVersion(t, fromTop("go.mod"), module)
 		if !slices.Equal(got, want) {
 			t.Errorf(".ci/harness/docker/go.mod.txt requires %s %v, want %v", module, got, want)
 		}
@@ -47,7 +49,7 @@ const goRedisModule = "github.com/redis/go-redis/v9"
 // requiredVersion returns the major, minor and patch version of a module in a go.mod file.
 func requiredVersion(t *testing.T, file, module string) []int {
 	t.Helper()
-	text, err := os.ReadFile(fromTop(file))
+	text, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -198,7 +200,7 @@ func TestReleaseUnderATeamsPath(t *testing.T) {
 // checkLabIn checks the version of go-redis in the module in dir, and the pages of the lab that it has under a path.
 func (u *freshCloneUser) checkLabIn(dir, path string) {
 	got := requiredVersion(u.t, filepath.Join(dir, "go.mod"), goRedisModule)
-	if want := requiredVersion(u.t, "go.mod", goRedisModule); slices.Compare(got, want) < 0 {
+	if want := requiredVersion(u.t, fromTop("go.mod"), goRedisModule); slices.Compare(got, want) < 0 {
 		u.t.Errorf("the new module has go-redis %v, want at least %v", got, want)
 	}
 	module := u.run(dir, "go list -deps -test ./... >/dev/null; go list -m -f '{{.Dir}}' "+path)
