@@ -111,17 +111,24 @@ func TestNodesConfIsLocked(t *testing.T) {
 func meetAndAwaitLinks(t *testing.T, nodes ...*node.Node) {
 	t.Helper()
 	first := testClient(t, nodes[0].Addr().String())
+	var meets [][]any
 	for _, n := range nodes[1:] {
 		host, port := core.SplitAddr(n.Addr().String())
 		busPort := regexp.MustCompile(`@(\d+)\S* myself`).FindStringSubmatch(testClient(t, n.Addr().String()).ClusterNodes(t.Context()).Val())[1]
-		if err := first.Do(t.Context(), "cluster", "meet", host, port, busPort).Err(); err != nil {
-			t.Fatal(err)
-		}
+		meets = append(meets, []any{"cluster", "meet", host, port, busPort})
 	}
 	for _, n := range nodes {
 		c := testClient(t, n.Addr().String())
 		eventually(t, "all know each other", func() error {
 			text := c.ClusterNodes(t.Context()).Val()
+			// As in Redis, a node gives a handshake up after a second, which a busy machine may need. So meet again.
+			if strings.Count(text, "\n") < len(nodes) {
+				for _, meet := range meets {
+					if err := first.Do(t.Context(), meet...).Err(); err != nil {
+						return err
+					}
+				}
+			}
 			if strings.Count(text, " connected") != len(nodes) || strings.Contains(text, "handshake") {
 				return errors.New(text)
 			}
