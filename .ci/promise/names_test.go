@@ -332,7 +332,7 @@ func _() {
 	is[func(context.Context, time.Duration) error](new(kit.Run).Sleep)
 	is[func(context.Context, ...kit.Cmd) ([]kit.Typed, error)](new(kit.Run).Type)
 	is[func(context.Context, time.Duration, string, func(context.Context) error) error](new(kit.Run).Until)
-	is[kit.Values](new(kit.Run).Values)
+	is[*kit.Values](&new(kit.Run).Values)
 	_ = kit.Exercise{Since: new(kit.Run).Version()}
 	is[func(context.Context) lab.View](new(kit.Run).View)
 	is[func(context.Context) (*kit.Outcome, error)](new(kit.Runner).Answer)
@@ -872,7 +872,7 @@ func _() {
 	is[func(string) (string, error)](new(miniredis.Miniredis).Lpop)
 	is[func(string, string) (int, error)](new(miniredis.Miniredis).Lpush)
 	is[func(string) ([]string, error)](new(miniredis.Miniredis).Members)
-	is[sync.Mutex](new(miniredis.Miniredis).Mutex)
+	is[*sync.Mutex](&new(miniredis.Miniredis).Mutex)
 	is[func() *miniredis.Subscriber](new(miniredis.Miniredis).NewSubscriber)
 	is[func(string, ...string) (int, error)](new(miniredis.Miniredis).PfAdd)
 	is[func(...string) (int, error)](new(miniredis.Miniredis).PfCount)

@@ -210,7 +210,7 @@ func (p *Replay) describeNodes(m *Moment, i int) {
 		case s.Ended != "":
 			v.State, m.Marks[n.Name] = s.Ended, Text(state.EndedWords[s.Ended])
 		case s.Down != "":
-			v.Silent, m.Marks[n.Name] = true, Text{s.Down, s.Down}
+			v.Silent, m.Marks[n.Name] = true, Text{En: s.Down, Zh: s.Down}
 		case s.Mark != say.Text{} && (i == s.MarkFrom || isStage && i <= p.spans[stage.failover].lastStage):
 			m.Marks[n.Name] = Text(s.Mark)
 		}

@@ -13,7 +13,7 @@ import (
 
 // sentences says what each entry means, by the key that sentenceKey returns. {node} is the entry's writer, and {other}
 // is its subject. Package view has the events of sentinels.
-var sentences = map[kinds.Kind]Text{
+var sentences = map[kinds.Kind]struct{ En, Zh string }{
 	kinds.Start:         {"{node} starts.", "{node} 启动。"},
 	kinds.Identity:      {"{node} logs its mode or its ID.", "{node} 记录自己的运行模式或 ID。"},
 	event.Stopping:      {"{node} is told to shut down.", "{node} 收到关闭命令。"},
@@ -91,7 +91,7 @@ func (p *Replay) Sentence(i int) Text {
 	key := sentenceKey(e, other != nil && other == voter)
 	sentence, ok := sentences[key]
 	if meaning, isKnown := view.MeaningOf(string(key)); isKnown {
-		sentence, ok = Text(meaning.Sentence), true
+		sentence, ok = meaning.Sentence, true
 	}
 	if !ok {
 		if words, isKnown := rules.SentenceOf(e.Kind, writer); isKnown {
@@ -103,7 +103,7 @@ func (p *Replay) Sentence(i int) Text {
 		return strings.NewReplacer("{node}", writer, "{other}", cmp.Or(p.report.nameOf(other), stranger), "{voter}",
 			cmp.Or(p.report.nameOf(voter), stranger)).Replace(text)
 	}
-	return Text{fill(sentence.En, "another node"), fill(sentence.Zh, "另一个节点")}
+	return Text{En: fill(sentence.En, "another node"), Zh: fill(sentence.Zh, "另一个节点")}
 }
 
 func sentenceKey(e *state.Entry, isOwnVote bool) kinds.Kind {
