@@ -262,7 +262,7 @@ func replyFacts(t *testing.T, url, request string) outputFacts {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer reply.Body.Close()
+	defer func() { _ = reply.Body.Close() }()
 	body, err := io.ReadAll(reply.Body)
 	if err != nil {
 		t.Fatal(err)
