@@ -31,7 +31,7 @@ SYSTEMS ?= windows darwin
 HOT = std golang.org/x/crypto/... github.com/yuin/gopher-lua/... github.com/zeebo/... github.com/charmbracelet/x/ansi/... \
 	github.com/clipperhouse/... github.com/rivo/... github.com/mattn/go-runewidth redislab/node/... redislab/lab/... redislab/tui/internal/ui/widget
 # These are within HOT, but only direct or test the others.
-COLD = redislab/lab/twin/... redislab/lab/control/... redislab/lab/backend/conformance redislab/lab/internal/tests/lives \
+COLD = redislab/lab/twin/... redislab/lab/control/... redislab/lab/backend/conformance redislab/lab/internal/tests/... \
 	redislab/lab/proc redislab/node/internal/wiretest redislab/node/internal/nodetest redislab/node/engine/command/gen
 export CGO_ENABLED ?= 0
 ifeq ($(MAKELEVEL),0)
@@ -71,11 +71,12 @@ TESTED = $(or $(PKG),$(PACKAGES))
 RACE_PACKAGES = ./exercises/... ./node/internal/wiretest ./node/io/host ./node/io/link ./node/io/transport ./node/engine/persist ./lab/... \
 	./tui/internal/lesson/session ./tui/internal/lesson/headless ./tui/internal/class/roster ./tui/internal/class/web ./tui/internal/lesson/savedtest ./tui/internal/lesson/assertions
 # The sample leaves out what only computes or plays more of the same on those nodes, such as evidence, twin and most chapters.
-RACE_SAMPLE = $(filter ./node/%,$(RACE_PACKAGES)) ./lab/inproc ./lab ./exercises ./exercises/kit ./tui/internal/lesson/session ./tui/internal/class/roster \
+RACE_SAMPLE = $(filter ./node/%,$(RACE_PACKAGES)) ./lab/inproc ./lab ./lab/commands ./lab/internal/part/... \
+	./exercises ./exercises/kit ./tui/internal/lesson/session ./tui/internal/class/roster \
 	./lab/base/clock ./lab/control ./lab/miniredis ./lab/backend/netfault ./lab/proc \
 	./lab/internal/faults/balancer ./lab/internal/nodes/eventlog ./lab/internal/sockets/forward ./lab/internal/clients/gateway ./lab/internal/clients/ledger \
 	./lab/internal/runtime/lifetime ./lab/internal/clients/load ./lab/internal/clients/tap ./lab/internal/clients/traffic
-# These tests of package lab play many similar scenarios.
+# These tests of the lab play many similar scenarios.
 RACE_SWEEPS = ^Test(SeededScenariosRepeat|PassMustBeEarned|EveryExpectation)
 
 .PHONY: help lab practice containers generate test test-all test-release one-address findings picture screens lint check manifests race race-sample bench compat lives explore fuzz mutants program build image systems dist module export test-module release

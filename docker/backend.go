@@ -14,10 +14,10 @@ import (
 	"github.com/moby/moby/client"
 
 	"redislab/docker/relay"
-	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/proc"
 	"redislab/lab/say"
+	"redislab/node/base/process"
 )
 
 // Backend runs the nodes of a lab in containers. Everything in the lab works as with other backends.
@@ -114,7 +114,7 @@ func (b *Backend) makeImages(ctx context.Context, s settings) error {
 	if err := p.addServerProgram(ctx, f, s.realRedis, samePlatform, version.Arch); err != nil {
 		return err
 	}
-	if samePlatform && lab.HasShell() { // only scripts that sentinels call need it, so a machine without ldd does without
+	if samePlatform && process.HasShell() { // only scripts that sentinels call need it, so a machine without ldd does without
 		shell, err := programWithLibraries(ctx, "/bin/sh", "/bin/sh")
 		b.hasShell = err == nil
 		maps.Copy(f, shell)

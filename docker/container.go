@@ -40,7 +40,7 @@ func (c nodeContainer) Start(ctx context.Context) error {
 		return err
 	}
 	c.catchUp()
-	if c.node.PID() != 0 {
+	if c.node.Part().PID() != 0 {
 		return nil
 	}
 	return c.node.Restart(ctx) // its error says why the server refuses to start
@@ -54,7 +54,7 @@ func (c nodeContainer) Stop(ctx context.Context, timeout *time.Duration) error {
 
 // Logs returns the node's log, which covers all of its starts.
 func (c nodeContainer) Logs(context.Context) (io.ReadCloser, error) {
-	file, err := os.Open(c.node.LogFile())
+	file, err := os.Open(c.node.Part().LogFile())
 	if err != nil {
 		return nil, err
 	}

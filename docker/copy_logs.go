@@ -21,7 +21,7 @@ func copyLogs(l *lab.Lab, w io.Writer) (stop func()) {
 	copied := map[string]int64{} // bytes, by file
 	look := func() {
 		for _, n := range l.Nodes() {
-			file := n.LogFile()
+			file := n.Part().LogFile()
 			for line := range bytes.Lines(readLinesFromOffset(file, copied[file])) {
 				copied[file] += int64(len(line))
 				fmt.Fprintf(w, "%s | %s", n.ID(), line)

@@ -17,8 +17,8 @@ import (
 	"github.com/testcontainers/testcontainers-go"
 
 	"redislab/docker/internal/mirror"
-	"redislab/lab"
 	"redislab/lab/backend"
+	"redislab/lab/backend/owner"
 	"redislab/lab/proc"
 )
 
@@ -111,7 +111,7 @@ func bindMount(folder string) []mount.Mount {
 func (p *pod) startMirror(ctx context.Context, folder string) error {
 	keeper, err := p.runListeningHelper(ctx, []string{"mirror", mirrorAddr, folder}, testcontainers.WithHostConfigModifier(func(h *container.HostConfig) {
 		h.NetworkMode = container.NetworkMode(p.sharedNamespaceMode())
-		h.Mounts = []mount.Mount{{Type: mount.TypeVolume, Target: folder, VolumeOptions: &mount.VolumeOptions{Labels: map[string]string{ownerLabel: lab.Owner()}}}}
+		h.Mounts = []mount.Mount{{Type: mount.TypeVolume, Target: folder, VolumeOptions: &mount.VolumeOptions{Labels: map[string]string{ownerLabel: owner.ProcessTag()}}}}
 	}))
 	if err != nil {
 		return fmt.Errorf("making a volume for the lab's folder: %w", err)

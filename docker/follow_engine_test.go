@@ -13,6 +13,7 @@ import (
 
 	"redislab/docker"
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/redis/event"
 	"redislab/node/testkit/testset"
 )
@@ -122,7 +123,7 @@ func TestDockersCommandsCountAsTheLabs(t *testing.T) {
 	docker.CleanupContainer(t, d)
 	n, name := d.Master(t), nameOf(d, "node-1")
 	mustDocker(t, "exec", name, "redis-cli", "SET", "k", "v")
-	want := []string{lab.EventStarted}
+	want := []string{view.EventStarted}
 	expect := func(kinds ...string) {
 		t.Helper()
 		want = append(want, kinds...)
@@ -132,17 +133,17 @@ func TestDockersCommandsCountAsTheLabs(t *testing.T) {
 		})
 	}
 	for _, step := range [][]string{
-		{"docker pause", lab.EventPaused}, {"docker unpause", lab.EventResumed},
-		{"docker restart", lab.EventStopped, lab.EventStarted},
-		{"docker kill", lab.EventKilled}, {"docker start", lab.EventStarted},
-		{"docker rm -f", lab.EventKilled}, {"restart", lab.EventStarted},
+		{"docker pause", view.EventPaused}, {"docker unpause", view.EventResumed},
+		{"docker restart", view.EventStopped, view.EventStarted},
+		{"docker kill", view.EventKilled}, {"docker start", view.EventStarted},
+		{"docker rm -f", view.EventKilled}, {"restart", view.EventStarted},
 	} {
 		act(t, d, step[0], n.ID())
 		expect(step[1:]...)
 	}
 	n.Check(t, "k", "v")
 	n.Do(t.Context(), "SHUTDOWN")
-	expect(lab.EventExited)
+	expect(view.EventExited)
 	eventually(t, testTimeout, func() string {
 		count := len(slices.DeleteFunc(eventKinds(d), func(kind string) bool { return kind != event.Ready }))
 		return problemUnless(count == 4, fmt.Sprintf("the server has reported %d of its 4 starts", count))
@@ -188,7 +189,7 @@ func checkLogsExecAndHandles(t *testing.T, opts ...docker.Option) {
 		if _, err := d.Container(n.ID()); err == nil {
 			t.Error("Container of a stopped node returned no error")
 		}
-		got, want := mustDocker(t, "logs", name), strings.TrimSpace(mustReadFile(t, n.LogFile()))
+		got, want := mustDocker(t, "logs", name), strings.TrimSpace(mustReadFile(t, n.Part().LogFile()))
 		if got != want {
 			t.Errorf("docker logs prints\n%s\nwant\n%s", got, want)
 		}

@@ -21,8 +21,8 @@ import (
 	"github.com/testcontainers/testcontainers-go/wait"
 
 	"redislab/docker/relay"
-	"redislab/lab"
 	"redislab/lab/backend/netfault"
+	"redislab/lab/backend/owner"
 	"redislab/lab/proc"
 )
 
@@ -78,7 +78,7 @@ func (p *pod) sharedNamespaceMode() string { return "container:" + p.relayContai
 func (p *pod) runContainer(ctx context.Context, image string, args []string, opts ...testcontainers.ContainerCustomizer) (*testcontainers.DockerContainer, error) {
 	all := append([]testcontainers.ContainerCustomizer{
 		testcontainers.WithLogger(log.NewNoopLogger()),
-		testcontainers.WithLabels(map[string]string{ownerLabel: lab.Owner()}),
+		testcontainers.WithLabels(map[string]string{ownerLabel: owner.ProcessTag()}),
 		testcontainers.WithEntrypoint(relayPathInImage),
 		testcontainers.WithCmd(args...),
 		testcontainers.WithHostConfigModifier(func(h *container.HostConfig) { h.AutoRemove = true }),

@@ -123,7 +123,7 @@ func (d *Deployment) connectionURL(rename func(addr string) string) (string, err
 			query.Set("password", o.Password) // a password before the host would be that of the sentinels
 		}
 	case nodes[0].Spec().Cluster:
-		password = d.ClusterOptions(lab.ClientEnd).Password
+		password = d.Parts().Clients.ClusterOptions(lab.ClientEnd).Password
 		for _, n := range nodes {
 			addrs = append(addrs, n.Addr())
 		}

@@ -6,10 +6,10 @@ import (
 
 	"github.com/moby/moby/client"
 
-	"redislab/lab"
+	"redislab/lab/backend/owner"
 )
 
-// ownerLabel is the label that names the process to which a container belongs. See lab.Owner.
+// ownerLabel is the label that names the process to which a container belongs. See owner.ProcessTag.
 const ownerLabel = imageName + ".owner"
 
 // removeOrphanedContainers removes the containers of processes that were killed. The engine lists the newest first, so
@@ -20,7 +20,7 @@ func removeOrphanedContainers(ctx context.Context, c client.APIClient) error {
 		return fmt.Errorf("looking for containers that nobody needs: %w", err)
 	}
 	for _, found := range all.Items {
-		if lab.OwnerLives(found.Labels[ownerLabel]) {
+		if owner.IsAlive(found.Labels[ownerLabel]) {
 			continue
 		}
 		_, err := c.ContainerRemove(ctx, found.ID, client.ContainerRemoveOptions{Force: true, RemoveVolumes: true})
@@ -38,7 +38,7 @@ func removeOrphanedVolumes(ctx context.Context, c client.APIClient) error {
 		return fmt.Errorf("looking for volumes that nobody needs: %w", err)
 	}
 	for _, found := range all.Items {
-		if lab.OwnerLives(found.Labels[ownerLabel]) {
+		if owner.IsAlive(found.Labels[ownerLabel]) {
 			continue
 		}
 		if _, err := c.VolumeRemove(ctx, found.Name, client.VolumeRemoveOptions{}); err != nil && !isContainerGone(err) {

@@ -21,7 +21,8 @@
 //   - Time: [Lab.Advance] and [Lab.SetTime] age all keys at once. [Lab.ControlClock] pauses, steps and speeds up the
 //     nodes' clock.
 //
-// The types that a test meets most often in packages [view] and [backend] also have a name here.
+// The types that a test meets most often in packages [view] and [backend] also have a name here. A fault without a
+// method of its own is a line for [Lab.Do], such as "cut-one-way node-1 node-2" or "rollout": see [Usage].
 //
 // # Clients
 //

@@ -1,17 +1,9 @@
 package lab_test
 
 import (
-	"flag"
 	"testing"
 
-	"go.uber.org/goleak"
-
-	"redislab/node/testkit/testset"
+	"redislab/lab/internal/tests/labtest"
 )
 
-var rewriteDocs = flag.Bool("rewrite", false, "write the generated files anew")
-
-func TestMain(m *testing.M) {
-	testset.OneThread()
-	goleak.VerifyTestMain(testset.AwaitingProbes{M: m})
-}
+func TestMain(m *testing.M) { labtest.Main(m) }

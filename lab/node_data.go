@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"redislab/lab/internal/nodes/dump"
-	"redislab/lab/say"
 	"redislab/node/resp"
 )
 
@@ -20,14 +19,14 @@ import (
 // Get returns the string at a key, "" if there is no such key.
 func (n *Node) Get(key string) string {
 	reply := n.mustQuery("GET", key)
-	n.recordMiss("Get", key, reply.Null)
+	n.lab.parts.Audit.RecordMiss(n.node, "Get", key, reply.Null)
 	return reply.Text
 }
 
 // Exists reports whether the node has a key.
 func (n *Node) Exists(key string) bool {
 	exists := n.mustQuery("EXISTS", key).Int == 1
-	n.recordMiss("Exists", key, !exists)
+	n.lab.parts.Audit.RecordMiss(n.node, "Exists", key, !exists)
 	return exists
 }
 
@@ -35,14 +34,14 @@ func (n *Node) Exists(key string) bool {
 func (n *Node) TTL(key string) time.Duration {
 	const noSuchKey = -2
 	millis := n.mustQuery("PTTL", key).Int
-	n.recordMiss("TTL", key, millis == noSuchKey)
+	n.lab.parts.Audit.RecordMiss(n.node, "TTL", key, millis == noSuchKey)
 	return time.Duration(max(millis, 0)) * time.Millisecond
 }
 
 // Keys returns all keys, sorted.
 func (n *Node) Keys() []string {
 	keys := n.mustQuery("KEYS", "*").Strings()
-	n.recordNoKeys("Keys", len(keys) == 0)
+	n.lab.parts.Audit.RecordNoKeys(n.node, "Keys", len(keys) == 0)
 	return slices.Sorted(slices.Values(keys))
 }
 
@@ -52,23 +51,8 @@ func (n *Node) Keys() []string {
 //	order:1  string  "paid"  (59s left)
 func (n *Node) Dump() string {
 	text := dump.FormatAllKeys(n.mustQuery)
-	n.recordNoKeys("Dump", text == "")
+	n.lab.parts.Audit.RecordNoKeys(n.node, "Dump", text == "")
 	return text
-}
-
-// dumpUpTo returns what Dump returns, for the log of a failed test: only the number of keys if there are more than maxKeys, and nothing if the node
-// does not answer.
-func (n *Node) dumpUpTo(maxKeys int64) string {
-	ask := func(command ...string) resp.Value {
-		if reply, err := n.query(command...); err == nil {
-			return reply
-		}
-		return resp.Value{}
-	}
-	if keys := ask("DBSIZE").Int; keys > maxKeys {
-		return fmt.Sprintf("%d keys, which are too many to list here\n", keys)
-	}
-	return dump.FormatAllKeys(ask)
 }
 
 // Check fails t unless a key has exactly these values. They are as in Dump: one for a string, the elements of a list, the sorted members of a
@@ -76,7 +60,7 @@ func (n *Node) dumpUpTo(maxKeys int64) string {
 func (n *Node) Check(t testing.TB, key string, want ...string) {
 	t.Helper()
 	kind := n.mustQuery("TYPE", key).Text
-	n.recordMiss("Check", key, kind == "none")
+	n.lab.parts.Audit.RecordMiss(n.node, "Check", key, kind == "none")
 	got := dump.KeyElements(n.mustQuery, kind, key)
 	if kind == "hash" {
 		got, want = sortedFieldValuePairs(got), sortedFieldValuePairs(want)
@@ -94,34 +78,15 @@ func sortedFieldValuePairs(list []string) []string {
 }
 
 func (n *Node) mustQuery(command ...string) resp.Value {
-	reply, err := n.query(command...)
+	reply, err := n.node.Query(command...)
 	if err != nil {
-		n.lab.failTest(fmt.Sprintf("%s: %s: %v", n.ID(), strings.Join(command, " "), err))
+		n.lab.parts.Audit.FailTest(fmt.Sprintf("%s: %s: %v", n.ID(), strings.Join(command, " "), err))
 	}
 	return reply
 }
 
-// FillerKey is the key that [Node.WriteBytes] writes.
-const FillerKey = "lab:filler"
-
-// maxFillerCommandBytes is the largest size on the wire, in bytes, of one command that WriteBytes sends.
-const maxFillerCommandBytes = 1024
-
-// WriteBytes makes a master's replication stream grow by the given number of bytes, with SET commands for a single key. It leaves out a
-// remainder that is too small for a command.
+// WriteBytes makes a master's replication stream grow by the given number of bytes, with SET commands for a single key.
+// It leaves out a remainder that is too small for a command.
 func (n *Node) WriteBytes(ctx context.Context, bytes int) error {
-	size := func(value string) int { return len(resp.AppendCommand(nil, "SET", FillerKey, value)) }
-	smallest, client := size(""), n.loggedIn().Client()
-	for left := bytes; left > smallest; {
-		want := min(left, maxFillerCommandBytes)
-		value := strings.Repeat("x", want-smallest)
-		if over := size(value) - want; over > 0 { // the value's length takes digits of its own
-			value = value[:max(0, len(value)-over)]
-		}
-		if err := client.Do(ctx, "SET", FillerKey, value).Err(); err != nil {
-			return say.Errorf("write to %s: %w", "写入 %s：%w", n.ID(), err)
-		}
-		left -= size(value)
-	}
-	return nil
+	return n.lab.parts.Clients.WriteBytes(ctx, n.node, bytes)
 }

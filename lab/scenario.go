@@ -1,20 +1,35 @@
 package lab
 
 import (
-	"cmp"
-	"fmt"
-	"slices"
-	"strings"
+	"context"
 	"time"
 
-	"redislab/lab/base/lists"
-	"redislab/lab/base/textfile"
-	"redislab/lab/internal/commands/expect"
-	"redislab/lab/internal/commands/program"
-	"redislab/lab/internal/commands/scenario"
-	"redislab/lab/internal/faults/fault"
-	"redislab/lab/internal/nodes/topology"
+	"redislab/lab/commands"
+	"redislab/lab/internal/runtime/caller"
 )
+
+// Do runs a command:
+//
+//	err := l.Do(ctx, "cut master node-2 replication")
+func (l *Lab) Do(ctx context.Context, line string) error {
+	return l.parts.Commands.Do(caller.Enter(ctx), line)
+}
+
+// Exec is like Do, but also returns the answer: "OK" from most commands, a plan from "plan 1", the output from one of
+// the [commands.Programs]. A program that fails returns an [commands.ExitError] as well.
+//
+//	out, err := l.Exec(ctx, "echo yes | redis-cli --cluster create node-1 node-2 node-3")
+//
+// "@NODE REDIS-COMMAND" sends a Redis command past all faults, on a connection of its own. The answer is as
+// redis-cli --raw prints it, and an error reply is also returned as an error.
+//
+//	killed, err := l.Exec(ctx, "@master CLIENT KILL TYPE pubsub")
+func (l *Lab) Exec(ctx context.Context, line string) (answer string, err error) {
+	return l.parts.Commands.Exec(caller.Enter(ctx), line)
+}
+
+// Usage lists the commands with their arguments.
+func Usage() []string { return commands.Usage() }
 
 // Scenario says what is done to a lab, and when. It has a short text form, which people write and playgrounds save:
 //
@@ -26,10 +41,11 @@ import (
 //	40s  end
 //	expect outage under 10s
 //
-// Lines about single nodes may follow the topology: see [ParseTopology]. Each other line has a time since the lab started and a line as it is typed at the lab. If that begins with @ and a node's ID, the rest is
-// typed at this node, with the present address of node-2 in place of {host:node-2} and {port:node-2}, and its cluster ID in place of {id:node-2}.
-// A move of slots that ends with & goes on while the next lines are played.
-// A line that begins with expect is an [Expectation]; it needs no time. In a test:
+// Lines about single nodes may follow the topology: see [ParseTopology]. Each other line has a time since the lab
+// started and a line as it is typed at the lab. If that begins with @ and a node's ID, the rest is typed at this node,
+// with the present address of node-2 in place of {host:node-2} and {port:node-2}, and its cluster ID in place of
+// {id:node-2}. A move of slots that ends with & goes on while the next lines are played. A line that begins with expect
+// is an [commands.Expectation]; it needs no time. In a test:
 //
 //	s, err := lab.ParseScenario(text)
 //	topology, err := s.Topology()
@@ -38,188 +54,50 @@ import (
 //		refused := l.Refusals()
 //		…
 //	})
-type Scenario struct {
-	Name  string // of the topology, as ParseTopology reads it
-	Lines []TypedLine
-	End   time.Duration // when it is over; 0 means after the last line
+type Scenario commands.Scenario
 
-	// Expect has the expect lines without a time, which are judged after the end. Those with a time are among Lines.
-	Expect []string
-
-	// LineNumbers says where each of Lines stood in the parsed text. Without it, lines are numbered as String writes them.
-	LineNumbers []int
-
-	// IsFromSearch says that the text begins with [SearchHeader]. A search draws its faults, so some may meet nothing.
-	IsFromSearch bool
-}
-
-// SearchHeader begins the first line of a scenario that a search has written.
-const SearchHeader = "# Found by a search"
-
-// lineNumber returns the number of Lines[i] in the scenario's text.
-func (s Scenario) lineNumber(i int) int {
-	if len(s.LineNumbers) != len(s.Lines) {
-		return i + 2 + strings.Count(s.Name, "\n") // after the topology
-	}
-	return s.LineNumbers[i]
-}
-
-// TypedLine is a line that was typed at a node, or at the lab if Node is "".
-type TypedLine struct {
-	At   time.Duration // since the lab started
-	Node string
-	Line string
-}
-
-// Expectation is an expect line of a scenario, in one of these forms:
+// ParseScenario parses a scenario. Its error names the line that is wrong. The text may have up to
+// [textfile.MaxLogSize] bytes.
 //
-//	expect no lost writes
-//	expect at most 5 lost writes
-//	expect lost writes
-//	expect outage under 10s
-//	expect outage over 30s
-//	expect read outage under|over 2s
-//	expect [no|at most 5|at least 5] [READONLY] errors
-//	expect node-1 up|down
-//	expect node-1 is master|replica|replica-of node-2
-//	expect node-1 restarts [at most|at least] 2 times
-//	expect node-1 never restarts
-//	expect node-1 logs TEXT [at least 3 times]
-//	expect node-1 never logs TEXT
-//	expect master [not] node-2
-//	expect master-of KEY [not] node-4
+// Empty lines and comments are left out. A comment begins with # and may follow a line. In a Redis command it needs a
+// space on both sides: see [textfile.CutDataComment].
 //
-// In place of a node whose log is meant, "any" stands for all nodes together. What can't be known is not judged, and counts as unmet:
-// an outage or a rolling update that isn't over, writes that only a cut-off master has, no write at risk, or a line that loglevel hides.
-type Expectation struct {
-	Line  string        // without the time
-	At    time.Duration // since the lab started
-	AtEnd bool          // it has no time
+// The text may be a file's bytes in any encoding that [textfile.Decode] accepts. Keywords, times and names may be
+// full-width, with any kind of space between them. The arguments of Redis commands stay as written.
+func ParseScenario(text string) (Scenario, error) {
+	s, err := commands.ParseScenario(text)
+	return Scenario(s), err
 }
 
-// String returns the line with its time, if it has one.
-func (e Expectation) String() string {
-	if e.AtEnd {
-		return e.Line
-	}
-	return e.At.String() + " " + e.Line
-}
-
-func (e Expectation) isAbout(subject expect.Subject) bool {
-	rule, err := expect.Parse(e.Line)
-	return err == nil && rule.Subject == subject
-}
-
-// AboutLostWrites reports whether the expectation needs acknowledged writes to be read back.
-func (e Expectation) AboutLostWrites() bool { return e.isAbout(expect.LostWrites) }
-
-// Expectations returns all expect lines, in the order in which they are judged.
-func (s Scenario) Expectations() (all []Expectation) {
-	for _, t := range s.Lines {
-		if t.isExpectation() {
-			all = append(all, Expectation{Line: t.Line, At: t.At})
-		}
-	}
-	for _, line := range s.Expect {
-		all = append(all, Expectation{Line: line, AtEnd: true})
-	}
-	return all
-}
-
-func (t TypedLine) isExpectation() bool { return t.Node == "" && expect.Is(t.Line) }
-
-// IsFault reports whether the line disturbs the lab, unlike a repair, a wait or a command that reads or writes a key.
-func (t TypedLine) IsFault() bool {
-	if t.Node != "" {
-		return fault.IsRedisCommand(t.Line)
-	}
-	if IsProgramLine(t.Line) {
-		return program.IsFault(t.Line)
-	}
-	spec, args := LookupCommand(t.Line)
-	isOwnUndo := len(args) > 0 && t.Line == spec.UndoFor(args[0]) // as in "dns node-1 ok"
-	return !spec.harmless && !spec.readOnly && !isOwnUndo && !t.isExpectation()
-}
-
-// String returns the line as a scenario has it.
-func (t TypedLine) String() string {
-	return fmt.Sprintf("%-8s %s", t.At.Round(time.Millisecond), t.text())
-}
+// Scenario returns what was done to the lab up to now. If the topology came from ParseTopology, the scenario has a Name
+// and can be played again.
+func (l *Lab) Scenario() Scenario { return Scenario(l.parts.Commands.Scenario()) }
 
 // Topology returns the topology on which the scenario is played.
 func (s Scenario) Topology() (Topology, error) { return ParseTopology(s.Name) }
 
-// Before returns the scenario up to a moment, without the lines of that moment and later ones.
-func (s Scenario) Before(at time.Duration) Scenario {
-	i := slices.IndexFunc(s.Lines, func(t TypedLine) bool { return t.At >= at })
-	if i < 0 {
-		i = len(s.Lines)
-	}
-	n := min(i, len(s.LineNumbers))
-	return Scenario{Name: s.Name, Lines: s.Lines[:i:i], End: at, LineNumbers: s.LineNumbers[:n:n],
-		IsFromSearch: s.IsFromSearch}
-}
-
-// ParseScenario parses a scenario. Its error names the line that is wrong. The text may have up to [textfile.MaxLogSize] bytes.
-//
-// Empty lines and comments are left out. A comment begins with # and may follow a line. In a Redis command it needs a space on both sides:
-// see [textfile.CutDataComment].
-//
-// The text may be a file's bytes in any encoding that [textfile.Decode] accepts. Keywords, times and names may be full-width, with any kind
-// of space between them. The arguments of Redis commands stay as written.
-func ParseScenario(text string) (Scenario, error) {
-	f, err := scenario.Parse(text, scenarioLanguage{})
-	s := Scenario{Name: f.Topology, End: f.End, Expect: f.Expect, IsFromSearch: strings.Contains(text, SearchHeader)}
-	s.Lines = lists.Map(f.Lines, func(line scenario.Line) TypedLine { return TypedLine(line) })
-	if n := len(f.Numbers); n > 0 && f.Numbers[n-1] != s.lineNumber(n-1) { // otherwise it equals the scenario that String was called on
-		s.LineNumbers = f.Numbers
-	}
-	return s, err
-}
-
-// scenarioLanguage implements [scenario.Language].
-type scenarioLanguage struct{}
-
-func (scenarioLanguage) Nodes(topology string) ([]NodeSpec, error) {
-	t, err := ParseTopology(topology)
-	return t.Nodes, err
-}
-
-func (scenarioLanguage) CheckCommand(line string) error {
-	_, err := ParseCommand(line)
-	return err
-}
-
-func (scenarioLanguage) NewNode(line string, earlier []NodeSpec) (NodeSpec, bool) {
-	spec, args := LookupCommand(line)
-	r, err := parseNewNodeRequest(args)
-	if spec.Name != "new-node" || err != nil {
-		return NodeSpec{}, false
-	}
-	next := topology.NextID(r.role, lists.Map(earlier, func(s NodeSpec) string { return s.ID }))
-	return NodeSpec{ID: cmp.Or(r.id, next), Sentinel: r.role == SentinelRole}, true
-}
-
 // String returns the scenario as text. Control bytes and invalid UTF-8 become escapes that play as the same bytes.
-func (s Scenario) String() string {
-	var b strings.Builder
-	fmt.Fprintf(&b, "topology %s\n", scenario.EscapeTopology(s.Name))
-	for _, t := range s.Lines {
-		fmt.Fprintln(&b, t)
-	}
-	if s.End > 0 {
-		fmt.Fprintf(&b, "%-8s end\n", s.End.Round(time.Millisecond))
-	}
-	for _, line := range s.Expect {
-		fmt.Fprintln(&b, scenario.EscapeLabLine(line))
-	}
-	return b.String()
+func (s Scenario) String() string { return commands.Scenario(s).String() }
+
+// Before returns the scenario up to a moment, without the lines of that moment and later ones.
+func (s Scenario) Before(at time.Duration) Scenario { return Scenario(commands.Scenario(s).Before(at)) }
+
+// Expectations returns all expect lines, in the order in which they are judged.
+func (s Scenario) Expectations() []commands.Expectation { return commands.Scenario(s).Expectations() }
+
+// Play types the lines at their times. It returns at the end, or at the first error of the lab. A fault that is late
+// postpones the lines after it, so that it lasts as long as written.
+//
+// An error from a node doesn't stop it: the node may have been killed on purpose. [Lab.Refusals], the lab's events and
+// the log of its test have each such line. If a line is malformed, Play returns [commands.ErrMalformed] at the end.
+//
+// An unmet [commands.Expectation] doesn't stop it either: Play returns [commands.ErrUnmet] at the end, with each such
+// line and what was seen. Expectations without a time are judged [commands.ScenarioSettleTime] after the end. If an
+// expectation is about writes and the lab has no load of writes, Play starts one.
+func (s Scenario) Play(ctx context.Context, l *Lab) error {
+	return commands.Scenario(s).Play(caller.Enter(ctx), l.parts.Commands)
 }
 
-// text returns the line as a scenario has it after the time.
-func (t TypedLine) text() string {
-	if t.Node == "" {
-		return scenario.EscapeLabLine(t.Line)
-	}
-	return "@" + t.Node + " " + textfile.QuoteMarks(scenario.EscapeWords(t.Line))
-}
+// Refusals returns the lines that nodes have refused while scenarios played, in order.
+// A [Strict] test that calls it has noticed them.
+func (l *Lab) Refusals() []commands.Refusal { return l.parts.Commands.Refusals() }

@@ -6,8 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/lab"
 	"redislab/lab/base/lists"
+	"redislab/lab/commands"
+	"redislab/lab/internal/part/faults"
 	"redislab/lab/view"
 )
 
@@ -142,7 +143,20 @@ func undrawnCommands() map[string]string {
 	}
 }
 
+// commandDraws draws any other fault of one node as in its example, on a node that serves data.
 func commandDraws() map[string]commandDraw {
+	draws := specialDraws()
+	for _, f := range faults.All() {
+		ending, isOnNode := strings.CutPrefix(f.Example.Args, "node-1")
+		if _, isSpecial := draws[f.Name]; isOnNode && !isSpecial {
+			args := func(s situation) string { return words(s.any(servesData)) + ending }
+			draws[f.Name] = commandDraw{1, mayBeRefused, args}
+		}
+	}
+	return draws
+}
+
+func specialDraws() map[string]commandDraw {
 	always := func(args string) func(situation) string { return func(situation) string { return args } }
 	node := func(isWanted func(view.NodeView) bool, more ...string) func(situation) string {
 		return func(s situation) string { return words(append([]string{s.any(isWanted)}, more...)...) }
@@ -218,7 +232,7 @@ func commandDraws() map[string]commandDraw {
 func (s situation) drawCommand(isSupported func(line string) bool) (string, effect) {
 	draws := commandDraws()
 	var names []string
-	for _, c := range lab.Commands() {
+	for _, c := range commands.All() {
 		names = append(names, slices.Repeat([]string{c.Name}, draws[c.Name].weight)...)
 	}
 	for {

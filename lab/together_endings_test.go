@@ -9,6 +9,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/base/lists"
+	"redislab/lab/commands"
 	"redislab/lab/view"
 )
 
@@ -79,7 +80,7 @@ func (tr *trial) leaveSlotOpen() {
 // checkScenario returns what /w would save, as it is read back.
 func (tr *trial) checkScenario() lab.Scenario {
 	done := tr.lab.Scenario()
-	lines := lists.Map(done.Lines, func(t lab.TypedLine) string { return strings.TrimSuffix(t.Line, " &") })
+	lines := lists.Map(done.Lines, func(t commands.TypedLine) string { return strings.TrimSuffix(t.Line, " &") })
 	for _, line := range tr.recorded {
 		i := slices.Index(lines, line)
 		if i < 0 {
@@ -112,7 +113,7 @@ func (tr *trial) closeLab() error {
 // openCopy starts from what `up --dir` copies before it repairs. A real server can't be copied while its disk fails.
 func (tr *trial) openCopy() {
 	dir := filepath.Join(tr.keptDir, "before-repair")
-	err := tr.lab.CopyData(tr.t.Context(), dir)
+	err := tr.lab.Parts().Moments.CopyData(tr.t.Context(), dir)
 	if err != nil && (tr.isHealthy || !tr.lab.Backend().Capabilities().RealRedis) {
 		tr.fail("the lab can't be saved", "CopyData: %v", err)
 	}
@@ -211,7 +212,7 @@ func (tr *trial) replay(saved lab.Scenario) {
 	ctx, cancel := context.WithTimeout(tr.t.Context(), saved.End+hangTime)
 	defer cancel()
 	err := errors.Join(tr.lab.WaitReady(ctx), saved.Play(ctx, tr.lab))
-	if ctx.Err() != nil || errors.Is(err, lab.ErrMalformed) {
+	if ctx.Err() != nil || errors.Is(err, commands.ErrMalformed) {
 		tr.fail("the scenario can't be played", "%v\n%s", err, saved)
 	}
 	tr.recorded = nil

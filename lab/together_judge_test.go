@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/backend/netfault"
 	"redislab/lab/base/lists"
 	"redislab/lab/internal/nodes/adminconn"
 	"redislab/lab/view"
@@ -91,7 +92,7 @@ type nodeAnswer struct {
 // ask questions a node past all faults.
 func (tr *trial) ask(n *lab.Node) nodeAnswer {
 	conn := adminconn.New(func(ctx context.Context) (net.Conn, error) {
-		c, err := tr.lab.Backend().Dial(ctx, lab.LabEnd, n.Addr())
+		c, err := tr.lab.Backend().Dial(ctx, netfault.LabEnd, n.Addr())
 		if config := tr.lab.TLSConfig(); err == nil && config != nil {
 			c = tls.Client(c, config)
 		}

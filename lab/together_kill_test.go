@@ -14,7 +14,9 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/backend"
+	"redislab/lab/backend/netfault"
 	"redislab/lab/base/lists"
+	"redislab/lab/commands"
 	"redislab/lab/inproc"
 	"redislab/lab/internal/tests/testkit"
 	"redislab/lab/view"
@@ -85,7 +87,7 @@ func (tr *trial) killBetweenCommands() {
 }
 
 func (tr *trial) killDuringCommand(line string) {
-	spec, args := lab.LookupCommand(line)
+	spec, args := commands.Lookup(line)
 	tr.score.add("drawn: a kill during " + spec.Name)
 	if spec.Name == "remove-node" {
 		tr.prepareRemoval(args[0])
@@ -218,7 +220,7 @@ func (b watchedBackend) Launch(ctx context.Context, spec backend.LaunchSpec) (ba
 
 func (b watchedBackend) Dial(ctx context.Context, from, addr string) (net.Conn, error) {
 	conn, err := b.Backend.Dial(ctx, from, addr)
-	if err != nil || from != lab.LabEnd {
+	if err != nil || from != netfault.LabEnd {
 		return conn, err
 	}
 	return watchedConn{conn, b.killer}, nil

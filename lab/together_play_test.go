@@ -13,6 +13,8 @@ import (
 	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/base/lists"
+	"redislab/lab/commands"
+	"redislab/lab/internal/tests/labtest"
 	"redislab/lab/view"
 )
 
@@ -120,7 +122,7 @@ func (tr *trial) fail(kind, format string, args ...any) {
 }
 
 func (tr *trial) firstMembers() []string {
-	return lists.Map(topologyOf(tr.t, tr.topology).Nodes, func(s backend.NodeSpec) string { return s.ID })
+	return lists.Map(labtest.TopologyOf(tr.t, tr.topology).Nodes, func(s backend.NodeSpec) string { return s.ID })
 }
 
 // open starts a lab as `redislab up` does, and makes it the trial's.
@@ -143,7 +145,7 @@ func (tr *trial) tryOpen(b backend.Backend, opts ...lab.Option) error {
 	}
 	ctx, cancel := context.WithTimeout(tr.t.Context(), hangTime)
 	defer cancel()
-	l, err := lab.Start(ctx, topologyOf(tr.t, tr.topology), b, opts...)
+	l, err := lab.Start(ctx, labtest.TopologyOf(tr.t, tr.topology), b, opts...)
 	if err == nil {
 		tr.t.Cleanup(func() { _ = l.Close() }) // the endings judge what Close returns
 		tr.lab = l
@@ -164,7 +166,7 @@ func (tr *trial) look() situation {
 }
 
 func (tr *trial) supports(line string) bool {
-	return lab.Scenario{Lines: []lab.TypedLine{{Line: line}}}.CheckBackend(tr.lab.Backend()) == nil
+	return commands.Scenario{Lines: []commands.TypedLine{{Line: line}}}.CheckBackend(tr.lab.Backend()) == nil
 }
 
 func (tr *trial) disturb() { tr.isHealthy, tr.wasDisturbed, tr.saved.isAtRisk = false, true, true }
@@ -194,7 +196,7 @@ func (tr *trial) accept(o outcome) error {
 	if o.hasHung {
 		tr.fail("a command hangs", "%q took %s", o.line, hangTime)
 	}
-	spec, args := lab.LookupCommand(o.line)
+	spec, args := commands.Lookup(o.line)
 	tr.saved.noteCommand(spec.Name, tr.isCluster())
 	if tr.keptDir != "" && strings.Contains(result, "before-remove") {
 		tr.acceptNotices([]string{result})
@@ -208,7 +210,7 @@ func (tr *trial) accept(o outcome) error {
 	case "remove-node":
 		tr.members = lists.Filter(tr.members, func(id string) bool { return id != args[0] })
 	}
-	if (lab.TypedLine{Line: o.line}).IsFault() && !strings.HasPrefix(o.line, "@") {
+	if (commands.TypedLine{Line: o.line}).IsFault() && !strings.HasPrefix(o.line, "@") {
 		tr.recorded = append(tr.recorded, o.line)
 	}
 	return nil
@@ -277,7 +279,7 @@ func (tr *trial) move() {
 
 // command types a line, judges it, and lets its effect spread.
 func (tr *trial) command(line string, e effect) {
-	spec, args := lab.LookupCommand(line)
+	spec, args := commands.Lookup(line)
 	tr.score.add("typed " + spec.Name)
 	if spec.Name == "pause" {
 		tr.frozen[args[0]] = tr.memoryOf(tr.lab.MustNode(args[0]))
@@ -387,7 +389,7 @@ func (tr *trial) interrupt(s situation) {
 	if victim == "" {
 		return
 	}
-	spec, args := lab.LookupCommand(line)
+	spec, args := commands.Lookup(line)
 	var before keySet
 	if spec.Name == "remove-node" {
 		before = tr.holdings(tr.lab.MustNode(args[0]))
@@ -406,7 +408,7 @@ func (tr *trial) interrupt(s situation) {
 	_ = tr.accept(struck)
 
 	isStop := func(e view.Event) bool { // it has moved or opened some slots
-		return e.Kind == lab.EventMoveStopped && (e.Fields["slots"] != "0" || e.Fields["first"] != "")
+		return e.Kind == view.EventMoveStopped && (e.Fields["slots"] != "0" || e.Fields["first"] != "")
 	}
 	if err != nil && slices.ContainsFunc(tr.lab.Events()[firstEvent:], isStop) {
 		tr.score.add("interrupted a move of slots")

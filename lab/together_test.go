@@ -1,15 +1,5 @@
 package lab_test
 
-// The test of features together. A seed draws a lab (together_draw_test.go) and types commands at it
-// (together_play_test.go, together_writes_test.go). It then reopens, rewinds, resets or replays that lab
-// (together_endings_test.go), and does all of that once more. A lab in a kept folder may be killed
-// (together_kill_test.go), and may start next with other settings or another topology (together_reopen_test.go).
-//
-// The judge (together_judge_test.go) reads the nodes' memory and files (together_files_test.go) itself. It also follows
-// what a clean end has saved through all later starts (together_saved_test.go).
-//
-//	make test PKG=./lab TESTFLAGS='-run TestFeaturesTogether$$ -seeds 5001-6000 -v -timeout 0'
-
 import (
 	"flag"
 	"fmt"
@@ -20,8 +10,8 @@ import (
 	"sync"
 	"testing"
 
-	"redislab/lab"
 	"redislab/lab/backend"
+	"redislab/lab/commands"
 	"redislab/lab/inproc"
 	"redislab/lab/internal/tests/testkit"
 	"redislab/lab/proc"
@@ -83,10 +73,10 @@ func TestFeaturesTogetherOnRealRedis(t *testing.T) {
 
 func TestEveryCommandIsDrawnOrExcused(t *testing.T) {
 	draws, excuses := commandDraws(), undrawnCommands()
-	for _, c := range lab.Commands() {
+	for _, c := range commands.All() {
 		isDrawn, isExcused := draws[c.Name].weight > 0, excuses[c.Name] != ""
 		if isDrawn == isExcused {
-			t.Errorf("add %q either to commandDraws, or with a reason to undrawnCommands", c.Name)
+			t.Errorf("add %q either to specialDraws, or with a reason to undrawnCommands", c.Name)
 		}
 		delete(draws, c.Name)
 		delete(excuses, c.Name)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"redislab/lab"
+	"redislab/lab/commands"
 	"redislab/lab/inproc"
 )
 
@@ -72,7 +73,7 @@ func TestSymptomsThatDontShowAreUnmet(t *testing.T) {
 	lines := []string{"outage over 1s", "node-1 down", "node-1 logs panic", "any never logs ready to accept", "node-1 logs ready to accept at least 2 times"}
 	err := playOnSim(t, "topology single\n2s end\nexpect "+strings.Join(lines, "\nexpect "))
 	for _, line := range lines {
-		if !errors.Is(err, lab.ErrUnmet) || !strings.Contains(err.Error(), line) {
+		if !errors.Is(err, commands.ErrUnmet) || !strings.Contains(err.Error(), line) {
 			t.Errorf("got %v, want %q to be unmet", err, line)
 		}
 	}

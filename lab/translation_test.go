@@ -15,16 +15,21 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/base/lists"
 	"redislab/lab/inproc"
 	"redislab/lab/say"
 )
 
 // What learners may read is in English and Chinese. The files in programmers have errors that only a programmer can cause.
 func TestErrorsAreTranslated(t *testing.T) {
-	programmers := []string{"advance_time.go", "canned_answers.go", "write_ledger.go", "dial_and_listen.go", "start.go", filepath.FromSlash("internal/nodes/topology/validate.go")}
+	programmers := lists.Map([]string{
+		"start.go", "internal/nodes/topology/validate.go", "internal/part/faults/advance.go",
+		"internal/part/faults/answers.go", "internal/part/clients/ledger.go", "internal/part/clients/dial.go",
+		"internal/part/fleet/network.go",
+	}, filepath.FromSlash)
 	prose := regexp.MustCompile(`[a-z]{2,} [a-z]{2,}`)
 	texts := 0
-	for _, call := range textCallsIn(t, "*.go", "view/*.go", "backend/*.go", "internal/*/*/*.go",
+	for _, call := range textCallsIn(t, "*.go", "commands/*.go", "view/*.go", "backend/*.go", "internal/*/*/*.go",
 		"backend/netfault/*.go", "view/rule/*.go", "proc/*.go", "twin/internal/deploy/*.go", "evidence/carry/*.go",
 		"evidence/configcheck/*.go", "evidence/internal/clienterror/*.go", "evidence/internal/runbook/*.go") {
 		texts += len(call.texts) / 2
@@ -58,7 +63,7 @@ func TestReadinessIsTranslated(t *testing.T) {
 			t.Fatal("ready without two of its nodes")
 		}
 		texts := []string{say.In(say.Zh, err)}
-		for _, p := range l.Ready() {
+		for _, p := range l.Parts().Launch.Conditions() {
 			name, detail := p.In(say.Zh)
 			texts = append(texts, name, detail)
 			if en, missing := p.In(say.En); en != p.Name || missing != p.Detail {

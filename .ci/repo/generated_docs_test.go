@@ -16,6 +16,7 @@ import (
 	"redislab/docker"
 	"redislab/lab"
 	"redislab/lab/backend"
+	"redislab/lab/commands"
 	"redislab/lab/inproc"
 	"redislab/node/engine/command"
 	"redislab/node/engine/config"
@@ -120,8 +121,8 @@ func firstPythonTest(t *testing.T) generatedSection {
 }
 
 func TestManualNamesEveryCommand(t *testing.T) {
-	table := "| command | effect | undo with |\n| --- | --- | --- |\n"
-	for _, c := range lab.Commands() {
+	table := "| command | effect | example | undo with |\n| --- | --- | --- | --- |\n"
+	for _, c := range commands.All() {
 		undo := ""
 		if c.Undo != "" {
 			undo = "`" + c.Undo + "` "
@@ -129,7 +130,8 @@ func TestManualNamesEveryCommand(t *testing.T) {
 		if c.Undo == "heal NODE *" && c.Name != "isolate" { // heal needs the fault's own two ends
 			undo = "`heal " + strings.Join(strings.Fields(c.Args)[:2], " ") + "` "
 		}
-		table += fmt.Sprintf("| `%s` | %s | %s|\n", strings.ReplaceAll(c.Usage(), "|", `\|`), c.Help, undo)
+		usage := strings.ReplaceAll(c.Usage(), "|", `\|`)
+		table += fmt.Sprintf("| `%s` | %s | `%s` | %s|\n", usage, c.Help, c.ExampleLine(), undo)
 	}
 	generatedSection{"lab/docs/REFERENCE.md", "commands", table}.check(t)
 }

@@ -105,7 +105,7 @@ func expectReadyConditionUnmet(condition, en, zh string) kit.Check {
 func expectClusterCheckFinds(condition string, ok bool, en, zh string) kit.Check {
 	return expect.That(en, zh, func(_ context.Context, r *kit.Run) (string, error) {
 		r.CiteSource(kit.FromView)
-		for _, p := range r.Lab.Ready() {
+		for _, p := range r.Lab.Parts().Launch.Conditions() {
 			switch {
 			case !strings.HasPrefix(p.Name, condition):
 				continue

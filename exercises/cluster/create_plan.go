@@ -8,6 +8,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 func sixNodeIDs() []string { return []string{node1, node2, node3, "node-4", "node-5", "node-6"} }
@@ -22,7 +23,7 @@ func expectPlanRequested() kit.Check {
 			}
 		}
 		for _, e := range r.Events() {
-			if e.Kind == lab.EventPlan && e.Fields["refused"] == "" {
+			if e.Kind == view.EventPlan && e.Fields["refused"] == "" {
 				return e.Text, nil
 			}
 		}

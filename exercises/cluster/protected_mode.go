@@ -11,6 +11,7 @@ import (
 	"redislab/exercises/kit/wire"
 	"redislab/lab"
 	"redislab/lab/backend"
+	"redislab/lab/backend/netfault"
 	"redislab/node/redis/version"
 )
 
@@ -87,7 +88,7 @@ func sendAsRemoteClient(ctx context.Context, r *kit.Run, node string, args ...st
 	if err != nil {
 		return "", err
 	}
-	c, err := wire.Dial(ctx, r.Lab.Dialer(lab.RemoteEnd), n.Addr())
+	c, err := wire.Dial(ctx, r.Lab.Dialer(netfault.RemoteEnd), n.Addr())
 	if err != nil {
 		return "", err
 	}

@@ -78,7 +78,7 @@ func followMoved(ctx context.Context, r *kit.Run, node string, args ...string) (
 			return v, path, err
 		}
 		to.From = node
-		r.Lab.Redirected(to)
+		r.Lab.Parts().Clients.Redirected(to)
 		node = expect.NodeAt(r, to.To)
 	}
 	return v, path, r.Errorf("redirected five times", "被重定向了五次")

@@ -8,7 +8,6 @@ import (
 	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
 	"redislab/lab/view"
 )
 
@@ -71,7 +70,7 @@ func expectOnlySuspected(survivor, first, second kit.Role) kit.Check {
 // hasHadTimeToAgree waits for a round of gossip after the suspicion, where waiting costs nothing.
 func hasHadTimeToAgree() kit.Check {
 	return expect.Condition(func(_ context.Context, r *kit.Run) error {
-		kills := clusterkit.EventsOfKind(r, lab.EventKilled, "")
+		kills := clusterkit.EventsOfKind(r, view.EventKilled, "")
 		isRecent := len(kills) > 0 && r.Lab.Clock().Now().Sub(kills[len(kills)-1].At) < 2*tourNodeTimeout
 		return expect.ErrorIf(r, isRecent && r.Simulated(), "the nodes still gossip about it", "节点还在互相通报")
 	})

@@ -9,6 +9,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/callopt"
 	"redislab/lab/view"
 )
 
@@ -109,7 +110,7 @@ func expectReadsAreShared() kit.Check {
 		fmt.Sprintf("客户端读全部 %d 个键时，约四分之一由 %s 返回", clusterkit.FillKeyCount, node7),
 		func(ctx context.Context, r *kit.Run) (string, error) {
 			n, err := expect.CallsDuring(ctx, r, node7, "get", func() error {
-				return readFilledKeys(lab.WithCalls(ctx, nil), r) // the counter is the evidence
+				return readFilledKeys(callopt.WithCalls(ctx, nil), r) // the counter is the evidence
 			})
 			share := float64(n) / clusterkit.FillKeyCount
 			if err == nil && (share < 0.2 || share > 0.3) {

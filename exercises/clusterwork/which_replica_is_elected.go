@@ -149,7 +149,7 @@ func killMasterWhileReplicaLags(ctx context.Context, r *kit.Run) error {
 		return err
 	}
 	for _, m := range clusterkit.Masters()[1:] {
-		if err := r.Lab.CutOneWay(node7, m, view.BusLink); err != nil {
+		if err := r.Lab.Parts().Faults.CutOneWay(ctx, node7, m, view.BusLink); err != nil {
 			return err
 		}
 	}

@@ -152,6 +152,6 @@ func hasOneElection(r *kit.Run) bool {
 	count := func(kinds ...string) int {
 		return len(expect.Events(r, func(e view.Event) bool { return slices.Contains(kinds, e.Kind) }))
 	}
-	others := count(lab.EventStarted, lab.EventPaused, lab.EventFault, event.ClusterManual)
-	return keepsTime(r) && count(lab.EventKilled) == 1 && count(event.ClusterDelay) <= 2 && others == 0
+	others := count(view.EventStarted, view.EventPaused, lab.EventFault, event.ClusterManual)
+	return keepsTime(r) && count(view.EventKilled) == 1 && count(event.ClusterDelay) <= 2 && others == 0
 }

@@ -11,6 +11,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/commands"
 	"redislab/lab/view"
 	"redislab/node/redis/bus"
 	"redislab/node/redis/event"
@@ -115,7 +116,7 @@ func isFailAbout(r *kit.Run, node string) func(lab.BusPacket) bool {
 // failed one. Nobody may have suspected that node before the step.
 func failNeedsBothMasters(failed string, masters ...string) busRule {
 	return func(_ context.Context, r *kit.Run, h busHistory) error {
-		isKill := func(e view.Event) bool { return e.Kind == lab.EventKilled && e.Node == failed }
+		isKill := func(e view.Event) bool { return e.Kind == view.EventKilled && e.Node == failed }
 		if !hasOneDisturbance(r) || !h.isWhole() || !slices.ContainsFunc(turnDisturbances(r), isKill) {
 			return nil
 		}
@@ -189,7 +190,7 @@ func expectNoReads(node string) kit.Check {
 // mayServeWhileUncovered reports whether the learner has typed a setting that lets a cluster serve without all its
 // slots. CONFIG GET wouldn't tell that from a wrong default.
 func mayServeWhileUncovered(r *kit.Run) bool {
-	return slices.ContainsFunc(r.Lab.Scenario().Lines, func(typed lab.TypedLine) bool {
+	return slices.ContainsFunc(r.Lab.Scenario().Lines, func(typed commands.TypedLine) bool {
 		line := strings.ToLower(typed.Line)
 		return strings.Contains(line, clusterkit.FullCoverageDirective) ||
 			strings.Contains(line, "allow-reads-when-down")

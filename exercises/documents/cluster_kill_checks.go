@@ -8,7 +8,6 @@ import (
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
 	"redislab/lab/view"
 	"redislab/node/redis/event"
 )
@@ -75,9 +74,9 @@ func noteSuspects(ctx context.Context, r *kit.Run) error {
 func findPlainKill(ctx context.Context, r *kit.Run, victim string) (k plainKill, isPlain bool, err error) {
 	suspects := suspectsVal.Or(r, nil)
 	upheavals := slices.DeleteFunc(expect.Events(r, isUpheaval), func(e view.Event) bool {
-		return e.Kind == lab.EventStarted && slices.Contains(suspects, e.Node) // a step may bring another member back
+		return e.Kind == view.EventStarted && slices.Contains(suspects, e.Node) // a step may bring another member back
 	})
-	if len(upheavals) != 1 || !expect.Kind(lab.EventKilled, victim)(upheavals[0]) || slices.Contains(suspects, victim) {
+	if len(upheavals) != 1 || !expect.Kind(view.EventKilled, victim)(upheavals[0]) || slices.Contains(suspects, victim) {
 		return k, false, nil
 	}
 	kill := upheavals[0]

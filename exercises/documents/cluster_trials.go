@@ -6,7 +6,6 @@ import (
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
 	"redislab/lab/view"
 )
 
@@ -65,5 +64,5 @@ func countCalls(ctx context.Context, r *kit.Run, nodes []string, commands ...str
 
 // isUpheaval reports whether an event begins a disturbance, and doesn't only end one.
 func isUpheaval(e view.Event) bool {
-	return expect.IsDisturbance(e) && e.Kind != lab.EventResumed && e.Kind != lab.EventHealed
+	return expect.IsDisturbance(e) && e.Kind != view.EventResumed && e.Kind != view.EventHealed
 }

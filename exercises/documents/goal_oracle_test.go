@@ -83,7 +83,7 @@ func (l *learner) attempt(goal string, cmds []kit.Cmd) *oracle {
 }
 
 func wholeLog(n *lab.Node) []string {
-	data, _ := os.ReadFile(n.LogFile()) // a node that has never run has none
+	data, _ := os.ReadFile(n.Part().LogFile()) // a node that has never run has none
 	return slices.Collect(strings.Lines(string(data)))
 }
 
@@ -259,7 +259,7 @@ func slotCount(v *view.ClusterView) (count int) {
 
 func (o *oracle) couldFailOver(sentinel string) bool {
 	const fiveMinutes = 300_000
-	fields := o.Lab().MustNode(sentinel).SentinelClient().Master(o.t.Context(), lab.MyMaster).Val()
+	fields := o.Lab().Parts().Clients.SentinelClient(o.Lab().MustNode(sentinel).Part()).Master(o.t.Context(), lab.MyMaster).Val()
 	number := func(name string) int {
 		value, _ := strconv.Atoi(fields[name]) // 0 if it monitors nothing
 		return value

@@ -113,7 +113,7 @@ func (t *pauseTrial) start(r *kit.Run, write ...string) {
 // connect returns nil if it fails. It avoids Run.Wire, which would enter the trace of whichever check is running.
 func (t *pauseTrial) connect(ctx context.Context, r *kit.Run) (conn *wire.Conn, stop func()) {
 	dial := func(ctx context.Context, _, addr string) (net.Conn, error) {
-		return r.Lab.Dial(ctx, lab.ClientEnd, addr)
+		return r.Lab.Parts().Clients.Dial(ctx, lab.ClientEnd, addr)
 	}
 	conn, err := wire.Dial(ctx, dial, r.Lab.MustNode(t.master).Addr())
 	if err != nil {

@@ -16,6 +16,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // These checks judge what masters and replicas report of themselves. Most have no name, and are for expect.Provided.
@@ -217,7 +218,7 @@ func expectLongAfterEnd(master string) kit.Check {
 			wait = simulatedWait
 		}
 		ended, hasEnded := expect.FirstEvent(r,
-			expect.Kind(lab.EventStopped, master).Or(expect.Kind(lab.EventKilled, master)))
+			expect.Kind(view.EventStopped, master).Or(expect.Kind(view.EventKilled, master)))
 		return expect.ErrorIf(r, hasEnded && r.Lab.Clock().Now().Sub(ended.At) < wait,
 			"waiting to see whether a replica takes over", "正在等待，看是否有从节点接替")
 	})

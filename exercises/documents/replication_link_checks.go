@@ -10,7 +10,6 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/exercises/kit/wire"
-	"redislab/lab"
 	"redislab/lab/message"
 	"redislab/lab/view"
 )
@@ -186,7 +185,7 @@ func expectFirstSync(replica string) kit.Check {
 		return expect.MarkTurn(ctx, r) == nil && !isRunning(r, replica) && savedSnapshot(r, replica).ReplID == ""
 	}
 	judge := func(ctx context.Context, r *kit.Run, link heardLink) error {
-		starts := len(expect.Events(r, expect.Kind(lab.EventStarted, replica)))
+		starts := len(expect.Events(r, expect.Kind(view.EventStarted, replica)))
 		commands, err := roleCommandsOn(ctx, r, replica)
 		requests := link.sentBy(replica, message.PSync)
 		wasAMaster := starts > 1 || commands > 0
@@ -268,7 +267,7 @@ func expectNoResync(replica string) kit.Check {
 		if len(requests) == 0 || requests[0].At.Sub(beganVal.Or(r, time.Time{})) > shortCut {
 			return nil
 		}
-		_, hasRestarted := expect.FirstEvent(r, func(e view.Event) bool { return e.Kind == lab.EventStarted })
+		_, hasRestarted := expect.FirstEvent(r, func(e view.Event) bool { return e.Kind == view.EventStarted })
 		isLearners := hasRestarted || endingCommands(ctx, r) != killsVal.Or(r, 0)
 		return expect.ErrorIf(r, !isLearners, "%s has had to send a new PSYNC", "%s 不得不重新发送 PSYNC", replica)
 	}

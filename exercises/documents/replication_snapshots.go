@@ -9,7 +9,6 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
 	"redislab/lab/view"
 	"redislab/node/redis/rdb"
 )
@@ -141,7 +140,7 @@ func expectSavedByStop(master, replica string) kit.Check {
 		if !savesVal.Or(r, false) || r.Lab.MustNode(master).State() != view.StateStopped {
 			return nil
 		}
-		if _, wasStopped := expect.FirstEvent(r, expect.Kind(lab.EventStopped, master)); !wasStopped {
+		if _, wasStopped := expect.FirstEvent(r, expect.Kind(view.EventStopped, master)); !wasStopped {
 			return nil
 		}
 		return savedSnapshot(r, master).needKeysOf(ctx, r, replica)

@@ -232,7 +232,7 @@ func TestSpareNodesAfterInterruptedPreparation(t *testing.T) {
 				l.leaveAndResume()
 				l.enter()
 				for _, n := range l.Lab().Nodes()[6:] {
-					if _, err := os.Stat(n.LogFile()); err == nil {
+					if _, err := os.Stat(n.Part().LogFile()); err == nil {
 						l.must(fmt.Errorf("%s has a log, want a node that never started", n.ID()))
 					}
 				}

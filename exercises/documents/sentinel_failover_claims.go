@@ -18,7 +18,7 @@ import (
 
 func sentinelSays(names ...string) expect.Match {
 	return func(e view.Event) bool {
-		return e.Kind == lab.EventSentinel && slices.Contains(names, e.Fields["name"])
+		return e.Kind == view.EventSentinel && slices.Contains(names, e.Fields["name"])
 	}
 }
 

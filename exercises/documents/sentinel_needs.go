@@ -47,7 +47,7 @@ func needStartableSentinels(_ context.Context, r *kit.Run) error {
 			continue
 		}
 		monitors := 0
-		for line := range confline.All(s.SavedConfig()) {
+		for line := range confline.All(s.Part().SavedConfig()) {
 			if line.HasPrefix("sentinel monitor mymaster") {
 				monitors++
 			}

@@ -137,14 +137,14 @@ func eventRule(name kit.Text, proofIn func(*kit.Run, view.Event) (proof kit.Text
 }
 
 func endsNode(e view.Event) bool {
-	return slices.Contains([]string{lab.EventKilled, lab.EventStopped, lab.EventExited}, e.Kind)
+	return slices.Contains([]string{view.EventKilled, view.EventStopped, view.EventExited}, e.Kind)
 }
 
 // ruleKeepRunning forbids deciding an election by taking a candidate away.
 func ruleKeepRunning(a, b kit.Role) kit.Check {
 	name := kit.Textf("%s and %s keep running", "%s 和 %s 一直在运行", a.String(), b.String())
 	return eventRule(name, func(r *kit.Run, e view.Event) (kit.Text, bool) {
-		if !endsNode(e) && e.Kind != lab.EventPaused || e.Node != a.In(r) && e.Node != b.In(r) {
+		if !endsNode(e) && e.Kind != view.EventPaused || e.Node != a.In(r) && e.Node != b.In(r) {
 			return kit.Text{}, false
 		}
 		return kit.Textf("%s has been ended or frozen", "%s 被结束或冻结过", e.Node), true
@@ -166,7 +166,7 @@ func ruleEndNoOther(master kit.Role, key string) kit.Check {
 func ruleStayDown(a, b kit.Role) kit.Check {
 	name := kit.Textf("%s and %s stay down", "%s 和 %s 保持宕机", a.String(), b.String())
 	return eventRule(name, func(r *kit.Run, e view.Event) (kit.Text, bool) {
-		if e.Kind != lab.EventStarted || e.Node != a.In(r) && e.Node != b.In(r) {
+		if e.Kind != view.EventStarted || e.Node != a.In(r) && e.Node != b.In(r) {
 			return kit.Text{}, false
 		}
 		return kit.Textf("%s has been started", "%s 被启动过", e.Node), true
@@ -179,7 +179,7 @@ func ruleStayCut(link plannedCut) kit.Check {
 	isEnd := func(name string) bool { return name == "" || name == a || name == b } // "" for all links
 	name := kit.Textf("the link between %s and %s stays cut", "%s 与 %s 之间的链路保持断开", a, b)
 	return eventRule(name, func(r *kit.Run, e view.Event) (kit.Text, bool) {
-		if e.Kind != lab.EventHealed {
+		if e.Kind != view.EventHealed {
 			return kit.Text{}, false
 		}
 		namesLink := isEnd(e.Fields["from"]) && isEnd(e.Fields["to"])
@@ -190,5 +190,5 @@ func ruleStayCut(link plannedCut) kit.Check {
 // answering returns the node if it may answer. Asking a frozen one would only use up a poll's time.
 func answering(r *kit.Run, node string) (n *lab.Node, ok bool) {
 	n, err := r.Node(node)
-	return n, err == nil && n.State() == view.StateUp && !r.Lab.IsSilent(lab.ClientEnd, n.Addr())
+	return n, err == nil && n.State() == view.StateUp && !r.Lab.Parts().Fleet.IsSilent(lab.ClientEnd, n.Addr())
 }

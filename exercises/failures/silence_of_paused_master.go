@@ -7,7 +7,6 @@ import (
 	"redislab/exercises/internal/clusterkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/view"
 	"redislab/node/redis/event"
@@ -59,7 +58,7 @@ func pausedMasterLesson() kit.Exercise {
 // expectWasPaused expects node-1 to have been paused and to be running again.
 func expectWasPaused() kit.Check {
 	return expect.That("node-1 was frozen, and runs again", "node-1 暂停过，又恢复运行", func(ctx context.Context, r *kit.Run) (string, error) {
-		if len(clusterkit.EventsOfKind(r, lab.EventPaused, node1)) == 0 {
+		if len(clusterkit.EventsOfKind(r, view.EventPaused, node1)) == 0 {
 			return "", r.Errorf("node-1 has not been paused", "node-1 还没有暂停过")
 		}
 		reply, err := expect.Up(node1).Probe(ctx, r)

@@ -52,20 +52,20 @@ const podDownTime = 9 * time.Second
 // recreatePod creates the old master's pod, deletes it when the sentinels have demoted the node, and repeats this until ctx ends. It
 // ignores errors, since the learner may have stopped or started the node already.
 func recreatePod(ctx context.Context, r *kit.Run) {
-	n := r.Lab.MustNode(oldMaster)
+	n, faults := r.Lab.MustNode(oldMaster), r.Lab.Parts().Faults
 	for err := ctx.Err(); err == nil; err = r.Sleep(ctx, podDownTime) {
 		_ = n.Restart(ctx)
-		n.RepairDNS()
+		_ = faults.RepairDNS(ctx, n.Part())
 		for role, tries := view.Master, 0; role == view.Master && tries < 30 && r.Sleep(ctx, time.Second) == nil; tries++ {
 			role, _ = n.Role(ctx)
 		}
-		_, _ = n.Stop(ctx), n.DropDNS()
+		_, _ = n.Stop(ctx), faults.DropDNS(ctx, n.Part())
 	}
 }
 
 func sendsToOldMaster(e view.Event) bool {
 	targets := strings.Fields(e.Fields["targets"])
-	return e.Kind == lab.EventEndpoint && len(targets) > 1 && slices.Contains(targets, oldMaster)
+	return e.Kind == view.EventEndpoint && len(targets) > 1 && slices.Contains(targets, oldMaster)
 }
 
 // expectHarmlessReturn expects that the old master got no connections between its last start and its demotion.
@@ -74,9 +74,9 @@ func expectHarmlessReturn() kit.Check {
 		spared, harmless, demotion := false, false, ""
 		for _, e := range r.Events() {
 			switch {
-			case e.Kind == lab.EventDiskLost:
+			case e.Kind == view.EventDiskLost:
 				spared = true
-			case e.Kind == lab.EventEndpoint && slices.Contains(strings.Fields(e.Fields["targets"]), oldMaster):
+			case e.Kind == view.EventEndpoint && slices.Contains(strings.Fields(e.Fields["targets"]), oldMaster):
 				spared, harmless = false, false
 			case e.Fields["name"] == "+convert-to-slave":
 				harmless, demotion = spared, e.Text
@@ -99,7 +99,7 @@ func expectEndpointAtNewMaster() kit.Check {
 func expectMasterBehindEndpoint() kit.Check {
 	return expect.That("a client of the endpoint reaches a master", "入口的客户端连到的是主节点",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			c := r.Lab.EndpointClient()
+			c := r.Lab.NewObserver().EndpointClient()
 			defer func() { _ = c.Close() }()
 			text, err := c.Info(ctx, "replication").Result()
 			if err != nil {

@@ -58,7 +58,7 @@ func rememberedIP() kit.Exercise {
 func expectWatchesByName(sentinel string) kit.Check {
 	en, zh := sentinel+" keeps the master's name and can find a quorum", sentinel+" 记住了主节点的主机名，且能达到 quorum"
 	judge := func(ctx context.Context, r *kit.Run, f map[string]string) (string, error) {
-		if name := r.Lab.MustNode("node-1").HostName(); f["ip"] != name || f["flags"] != "master" {
+		if name := r.Lab.MustNode("node-1").Part().HostName(); f["ip"] != name || f["flags"] != "master" {
 			return f["ip"] + " " + f["flags"], r.Errorf("it should reach the master as %s", "它应该通过 %s 连上主节点", name)
 		}
 		return expect.Ask(ctx, r, sentinel, "SENTINEL", "CKQUORUM", lab.MyMaster)

@@ -42,11 +42,11 @@ func expectSafeRollout() kit.Check {
 		why := r.Errorf("no such update yet", "还没有这样的更新")
 		for _, e := range r.Events() {
 			switch {
-			case e.Kind == lab.EventRollout && e.Node == "node-2":
+			case e.Kind == view.EventRollout && e.Node == "node-2":
 				replaced, synced, safe, why = true, false, false, r.Errorf("the update is under way", "更新正在进行")
 			case e.Kind == event.LinkUp && e.Node == "node-2":
 				synced = replaced
-			case e.Kind == lab.EventRollout && e.Node == "node-1":
+			case e.Kind == view.EventRollout && e.Node == "node-1":
 				if safe, replaced, synced = synced, false, false; !safe {
 					why = r.Errorf("the last update stopped node-1 before node-2 had synced", "上次更新在 node-2 完成同步之前就停止了 node-1")
 				}

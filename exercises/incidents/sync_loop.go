@@ -43,7 +43,7 @@ func syncLoop() kit.Exercise {
 func expectStillWriting() kit.Check {
 	return expect.That("the program still writes", "程序仍在写入", func(_ context.Context, r *kit.Run) (string, error) {
 		rate := 0
-		for _, load := range r.Lab.Loads() {
+		for _, load := range r.Lab.Parts().Clients.Loads() {
 			if load.Kind == view.LoadWrites {
 				rate = load.PerSecond
 			}

@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"redislab/lab"
+	"redislab/lab/backend"
+	"redislab/lab/commands"
 	"redislab/lab/view"
 )
 
@@ -22,37 +24,37 @@ func (c Cmd) ControlsContainers(l *lab.Lab) bool {
 	if _, ok := l.Backend().(containerBackend); !ok || c.Node != LabNode {
 		return false
 	}
-	spec, _ := lab.LookupCommand(l.Shell().Equivalent(c.Line))
+	spec, _ := commands.Lookup(l.Parts().Commands.Shell().Equivalent(c.Line))
 	return slices.Contains([]string{"kill", "stop", "restart", "pause", "resume"}, spec.Name)
 }
 
 // DockerCommands returns the Docker commands that would now have the effect of the line, at most one for each node.
 // Most lines have none. It asks the engine, so it may block.
-func (c Cmd) DockerCommands(ctx context.Context, l *lab.Lab) (commands []string) {
+func (c Cmd) DockerCommands(ctx context.Context, l *lab.Lab) (lines []string) {
 	backend, ok := l.Backend().(containerBackend)
 	if !ok || !c.ControlsContainers(l) || beyondDockerPattern.MatchString(c.Line) {
 		return nil
 	}
-	spec, names := lab.LookupCommand(l.Shell().Equivalent(c.Line))
+	spec, names := commands.Lookup(l.Parts().Commands.Shell().Equivalent(c.Line))
 	for _, name := range names {
-		nodes, _ := l.FindNodes(ctx, name) // the line itself reports a wrong name
+		nodes, _ := l.Parts().Fleet.FindNodes(ctx, name) // the line itself reports a wrong name
 		for _, n := range nodes {
-			if spec.Name == "restart" && !c.startsLikeDocker(n) {
+			if spec.Name == "restart" && !c.startsLikeDocker(n.Spec(), n.State()) {
 				continue
 			}
 			command := backend.DockerCommand(ctx, spec.Name, n.ID())
 			if command != "" {
-				commands = append(commands, command)
+				lines = append(lines, command)
 			}
 		}
 	}
-	return commands
+	return lines
 }
 
 // startsLikeDocker reports whether a line that starts the node does no more and no less than Docker would.
-func (c Cmd) startsLikeDocker(n *lab.Node) bool {
-	mayGetNewAddress := n.Spec().Uses("ips") || n.Spec().Uses("orchestrator")
-	isRunning := n.State() == view.StateUp || n.State() == view.StatePaused
-	findsPortInUse := isRunning && lab.IsProgramLine(c.Line)
+func (c Cmd) startsLikeDocker(spec backend.NodeSpec, state view.NodeState) bool {
+	mayGetNewAddress := spec.Uses("ips") || spec.Uses("orchestrator")
+	isRunning := state == view.StateUp || state == view.StatePaused
+	findsPortInUse := isRunning && commands.IsProgramLine(c.Line)
 	return !mayGetNewAddress && !findsPortInUse
 }

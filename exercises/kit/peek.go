@@ -9,7 +9,7 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"redislab/lab"
+	"redislab/lab/callopt"
 )
 
 // Peek returns how many of the current step's checks hold now, counted from the first up to one that doesn't. It
@@ -52,7 +52,7 @@ type readGuardKey struct{}
 
 func withReadGuard(ctx context.Context) (context.Context, *readGuard) {
 	guard := new(readGuard)
-	return context.WithValue(lab.WithGuard(ctx, guard.allow), readGuardKey{}, guard), guard
+	return context.WithValue(callopt.WithGuard(ctx, guard.allow), readGuardKey{}, guard), guard
 }
 
 var errNotARead = errors.New("a check that runs by itself may only read")
@@ -62,7 +62,7 @@ var harmlessPattern = regexp.MustCompile(`(?i)^(` +
 	`hello|auth|select|readonly|asking|client (setinfo|setname|maint_notifications)|redis-cli --cluster check)( |$)`)
 
 func changesNothing(words []string) bool {
-	return lab.OnlyReads(words) || harmlessPattern.MatchString(strings.Join(words, " "))
+	return callopt.OnlyReads(words) || harmlessPattern.MatchString(strings.Join(words, " "))
 }
 
 func (g *readGuard) allow(words []string) error {

@@ -3,7 +3,7 @@ package kit
 import (
 	"slices"
 
-	"redislab/lab"
+	"redislab/lab/commands"
 	"redislab/lab/view"
 )
 
@@ -14,9 +14,9 @@ func (r *Runner) openCommands(run *Run) []Cmd {
 		return r.Commands()
 	}
 	return slices.DeleteFunc(r.Commands(), func(c Cmd) bool {
-		spec, args := lab.LookupCommand(run.Lab.Shell().Equivalent(c.Line))
-		starts := slices.Contains(spec.Events, lab.EventStarted)
-		ends := slices.Contains(spec.Events, lab.EventKilled) || slices.Contains(spec.Events, lab.EventStopped)
+		spec, args := commands.Lookup(run.Lab.Parts().Commands.Shell().Equivalent(c.Line))
+		starts := slices.Contains(spec.Events, view.EventStarted)
+		ends := slices.Contains(spec.Events, view.EventKilled) || slices.Contains(spec.Events, view.EventStopped)
 		return !slices.ContainsFunc(args, func(name string) bool {
 			n := run.Lab.Node(name)
 			if n == nil {
@@ -41,7 +41,7 @@ func (r *Run) firstPendingLabCommand(lines []Cmd) string {
 		return ""
 	}
 	for _, c := range lines {
-		spec, args := lab.LookupCommand(r.Lab.Shell().Equivalent(r.Expand(c.Line)))
+		spec, args := commands.Lookup(r.Lab.Parts().Commands.Shell().Equivalent(r.Expand(c.Line)))
 		if c.Node != LabNode || spec.Events == nil {
 			continue
 		}

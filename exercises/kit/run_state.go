@@ -13,6 +13,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/backend"
 	labclock "redislab/lab/base/clock"
+	"redislab/lab/view"
 	"redislab/node/resp"
 )
 
@@ -67,7 +68,13 @@ func splitAddr(addr string) (host, port string) {
 
 // Node returns the node with this ID; "master" means the current master. If there is none, the error lists the nodes.
 // The name may be the placeholder of a role.
-func (r *Run) Node(name string) (*lab.Node, error) { return r.Lab.FindNode(r.ctx, r.withRoles(name)) }
+func (r *Run) Node(name string) (*lab.Node, error) {
+	n, err := r.Lab.Parts().Fleet.FindNode(r.ctx, r.withRoles(name))
+	if err != nil {
+		return nil, err
+	}
+	return r.Lab.Node(n.ID()), nil
+}
 
 // Sleep waits on the lab's clock. Where time is simulated, that takes only milliseconds of real time.
 func (r *Run) Sleep(ctx context.Context, d time.Duration) error {
@@ -209,7 +216,7 @@ func (r *Run) wireFor(ctx context.Context, addr string, command []string) (*wire
 }
 
 func (r *Run) dial(ctx context.Context, _, addr string) (net.Conn, error) {
-	return r.Lab.Dial(ctx, lab.ClientEnd, addr)
+	return r.Lab.Parts().Clients.Dial(ctx, lab.ClientEnd, addr)
 }
 
 // Ask sends one command on a new raw connection and returns the reply. An error reply is a value, not an error.
@@ -247,7 +254,7 @@ func (r *Run) Measure(en, zh string, value any) {
 	if !news {
 		return // a check looked again and saw the same: more events would push out those of the lab
 	}
-	r.Lab.Note("", lab.EventMeasure, m.Name.In(r.Lang)+": "+m.Value, nil)
+	r.Lab.Note("", view.EventMeasure, m.Name.In(r.Lang)+": "+m.Value, nil)
 	r.notifyProgress(Progress{Kind: Measured, Step: m.Step, Measure: &m})
 }
 

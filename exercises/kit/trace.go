@@ -10,6 +10,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab"
+	"redislab/lab/callopt"
 	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/node/resp"
@@ -29,7 +30,7 @@ type Trace struct {
 
 // Call is a command that a check sent.
 type Call struct {
-	Node string      // see lab.CallFunc
+	Node string      // see callopt.CallFunc
 	Cmd  redis.Cmder // has the arguments and the reply
 	Err  error
 	Raw  bool // it went over a raw connection, not through go-redis
@@ -117,7 +118,7 @@ func (r *Run) traceProbe(ctx context.Context, c Check) (Trace, error) {
 	r.tracer.Store(t)
 	defer r.tracer.Store(nil)
 	ctx = context.WithValue(ctx, tracerKey{}, t)
-	ctx = lab.WithCalls(ctx, func(node string, cmd redis.Cmder, err error) { t.addCall(Call{Node: node, Cmd: cmd, Err: err}) })
+	ctx = callopt.WithCalls(ctx, func(node string, cmd redis.Cmder, err error) { t.addCall(Call{Node: node, Cmd: cmd, Err: err}) })
 	seen, err := c.Probe(ctx, r)
 
 	t.mu.Lock()

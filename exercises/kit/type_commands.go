@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"redislab/exercises/kit/wire"
-	"redislab/lab"
+	"redislab/lab/commands"
 	"redislab/lab/say"
 	"redislab/node/resp"
 )
@@ -80,7 +80,7 @@ func (r *Run) typeAtLab(ctx context.Context, line string) (string, error) {
 	defer cancel()
 	out, err := r.Lab.Exec(limited, line)
 	switch {
-	case errors.As(err, new(*lab.ExitError)):
+	case errors.As(err, new(*commands.ExitError)):
 		return out, nil
 	case err != nil && limited.Err() != nil && ctx.Err() == nil:
 		return strings.TrimSpace(out + "\n" + os.ErrDeadlineExceeded.Error()), nil
@@ -90,7 +90,7 @@ func (r *Run) typeAtLab(ctx context.Context, line string) (string, error) {
 
 // Input returns what a learner types for the command at any prompt: "@node-2 GET k", "@lab heal" or "redis-server node-1/redis.conf".
 func (c Cmd) Input() string {
-	if c.Node == LabNode && lab.IsProgramLine(c.Line) {
+	if c.Node == LabNode && commands.IsProgramLine(c.Line) {
 		return c.Line
 	}
 	return "@" + c.Node + " " + c.Line

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/lab"
 	"redislab/lab/view"
 )
 
@@ -113,7 +112,7 @@ func (r *Run) expectedLabWords(lines []Cmd) (asked []string) {
 		words := strings.Fields(c.Line)
 		switch {
 		case c.Node == LabNode:
-			asked = append(asked, strings.Fields(r.Lab.Shell().Equivalent(r.Expand(c.Line)))...)
+			asked = append(asked, strings.Fields(r.Lab.Parts().Commands.Shell().Equivalent(r.Expand(c.Line)))...)
 		case len(words) > 0 && strings.EqualFold(words[0], "shutdown"):
 			asked = append(asked, c.Node)
 		}
@@ -130,7 +129,7 @@ func (r *Run) changedNodes(s *expectedLabState) (out []Change) {
 	ended := map[string]bool{}
 	if !s.isLearnersTurn {
 		for _, e := range r.Lab.Events() {
-			if e.Seq > s.lastEventSeq && (e.Kind == lab.EventKilled || e.Kind == lab.EventStopped) {
+			if e.Seq > s.lastEventSeq && (e.Kind == view.EventKilled || e.Kind == view.EventStopped) {
 				ended[e.Node] = true
 			}
 		}

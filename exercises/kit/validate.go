@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/lab"
+	"redislab/lab/commands"
 	"redislab/node/redis/version"
 )
 
@@ -102,7 +102,7 @@ func validateStep(ex Exercise, s Step, report func(string, ...any)) {
 // Readable checks the syntax of the line. It does not check that the node exists, because an earlier step may add it.
 func (c Cmd) Readable() error {
 	if c.Node == LabNode {
-		_, err := lab.ParseCommand(c.Line)
+		_, err := commands.Parse(c.Line)
 		return err
 	}
 	_, err := SplitLine(c.Line)

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/commands"
 	"redislab/lab/view"
 )
 
@@ -23,21 +23,21 @@ const reportInterval = 500 * time.Millisecond
 func startProgram(_ context.Context, r *kit.Run) error {
 	reportLoads(r)
 	writeAgainAfterResets(r)
-	return r.Lab.Load(view.LoadWrites, lab.ScenarioWritesPerSecond)
+	return r.Lab.Load(view.LoadWrites, commands.ScenarioWritesPerSecond)
 }
 
 // writeAgainAfterResets starts the program that writes after each reset, which ends all loads.
 func writeAgainAfterResets(r *kit.Run) {
-	handled, _ := r.Lab.Resets()
+	handled, _ := r.Lab.Parts().Moments.Resets()
 	r.Background(func(ctx context.Context) {
 		for r.Sleep(ctx, reportInterval) == nil {
-			resets, isUnderWay := r.Lab.Resets()
+			resets, isUnderWay := r.Lab.Parts().Moments.Resets()
 			if resets == handled || isUnderWay {
 				continue
 			}
 			handled = resets
 			if r.Lab.WriteLoad().Kind == "" { // otherwise the learner or a scenario has chosen a rate
-				_ = r.Lab.Load(view.LoadWrites, lab.ScenarioWritesPerSecond) // fails only if the lab has closed
+				_ = r.Lab.Load(view.LoadWrites, commands.ScenarioWritesPerSecond) // fails only if the lab has closed
 			}
 		}
 	})
@@ -48,7 +48,7 @@ func reportLoads(r *kit.Run) {
 	r.Background(func(ctx context.Context) {
 		shown := map[view.LoadKind][]kit.Text{}
 		for r.Sleep(ctx, reportInterval) == nil {
-			for _, s := range r.Lab.Loads() {
+			for _, s := range r.Lab.Parts().Clients.Loads() {
 				shown[s.Kind] = reportLoad(r, s, shown[s.Kind])
 			}
 			reportRefusals(r)
@@ -63,7 +63,7 @@ func reportRefusals(r *kit.Run) {
 		return
 	}
 	shown := refused[len(refused)-1]
-	i := slices.IndexFunc(refused, func(x lab.Refusal) bool { return lab.IsMalformed(x.Reply) })
+	i := slices.IndexFunc(refused, func(x commands.Refusal) bool { return commands.IsMalformed(x.Reply) })
 	if i >= 0 {
 		shown = refused[i]
 	}

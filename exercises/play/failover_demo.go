@@ -113,7 +113,7 @@ func expectWritesGoToNewMaster() kit.Check {
 		if seen, err := writes.Probe(ctx, r); err != nil {
 			return seen, err
 		}
-		if node, write := r.Lab.LastLoadWrite(); write != nil {
+		if node, write := r.Lab.Parts().Clients.LastLoadWrite(); write != nil {
 			expect.CiteProgramWrite(r, kit.Call{Node: node, Cmd: write})
 		}
 		return seen, nil
@@ -127,12 +127,12 @@ func answerWhenWritesResume(_ context.Context, r *kit.Run) (string, error) {
 
 // storePartitionSides stores which node is master now, and which nodes will be on the other side of the network.
 func storePartitionSides(ctx context.Context, r *kit.Run) error {
-	master, err := r.Lab.FindMaster(ctx)
+	master, err := r.Lab.Parts().Fleet.FindMaster(ctx)
 	if err != nil {
 		return err
 	}
 	rest := clusterkit.OtherRunningNodes(r, master.ID())
-	if err := r.Lab.Ledger().Verify(ctx, master.Client()); err != nil {
+	if err := r.Lab.Ledger().Verify(ctx, r.Lab.Parts().Clients.Client(master)); err != nil {
 		return err
 	}
 	earlierLostWritesVal.Set(r, r.Lab.Ledger().Report().Lost)
@@ -152,14 +152,14 @@ func expectAckedWritesLost() kit.Check {
 	return expect.That("the old master copies the new one, which lacks acknowledged writes",
 		"旧主节点改为复制新主节点，而新主节点缺少已确认的写入",
 		expect.Using(isolatedMasterVal, func(ctx context.Context, r *kit.Run, old string) (string, error) {
-			master, err := r.Lab.FindMaster(ctx) // replicas may lack the latest writes for a moment
+			master, err := r.Lab.Parts().Fleet.FindMaster(ctx) // replicas may lack the latest writes for a moment
 			if err != nil {
 				return "", err
 			}
 			if _, err := expect.Follows(old, master.ID()).Probe(ctx, r); err != nil {
 				return "", err
 			}
-			if err := r.Lab.Ledger().Verify(ctx, master.Client()); err != nil {
+			if err := r.Lab.Ledger().Verify(ctx, r.Lab.Parts().Clients.Client(master)); err != nil {
 				return "", err
 			}
 			gone := r.Lab.Ledger().Report().Lost - earlierLostWritesVal.Or(r, 0)

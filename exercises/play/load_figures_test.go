@@ -64,7 +64,7 @@ func newWitnessWriter(l *lab.Lab) *witnessWriter {
 		}
 	}
 	if len(w.shards) > 0 {
-		o := l.ClusterOptions("client-own")
+		o := l.Parts().Clients.ClusterOptions("client-own")
 		dial := o.Dialer
 		o.ReadTimeout, o.Dialer = writeTimeout, func(ctx context.Context, network, addr string) (net.Conn, error) {
 			ctx, cancel := context.WithTimeout(ctx, writeTimeout)
@@ -201,7 +201,7 @@ func (w *witnessWriter) checkLostCount(t *testing.T, l *lab.Lab) {
 			left[v] = true
 		}
 	}
-	s := l.Loads()[0]
+	s := l.Parts().Clients.Loads()[0]
 	unknown := s.Errors["timeout"] + s.Errors["closed"] // these writes may have taken effect or not
 	if gone := s.Done - len(left); s.Wrong < gone || s.Wrong > gone+unknown || len(left) == 0 {
 		t.Errorf("of %d acknowledged writes, %d are said to be lost; %d are there, with up to %d others", s.Done, s.Wrong, len(left), unknown)
@@ -289,7 +289,7 @@ func TestFiguresMatchIndependentCount(t *testing.T) {
 func checkFiguresAgainstWitness(t *testing.T, what string, l *lab.Lab, w *witnessWriter, began time.Time) {
 	t.Helper()
 	figures := map[string]string{}
-	for _, m := range play.Figures(l.Loads()[0], kit.En) {
+	for _, m := range play.Figures(l.Parts().Clients.Loads()[0], kit.En) {
 		figures[m.Name.En] = m.Value
 	}
 	// Both notice an outage with their next write. They notice its end with their next write, too, but one that still waits for a node
@@ -312,7 +312,7 @@ func checkFiguresAgainstWitness(t *testing.T, what string, l *lab.Lab, w *witnes
 	if len(w.shards) == 1 {
 		same("No writes for", 0)
 	}
-	if got, want := l.Loads()[0].LongestNothing, w.longestTotalOutage(began); (got - want).Abs() > near {
+	if got, want := l.Parts().Clients.Loads()[0].LongestNothing, w.longestTotalOutage(began); (got - want).Abs() > near {
 		t.Errorf("%s: no write at all worked for %s, the witness says %s", what, got, want)
 	}
 	var known []time.Duration

@@ -20,6 +20,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/lab/backend"
+	"redislab/lab/commands"
 	"redislab/lab/say"
 	"redislab/lab/view"
 )
@@ -61,7 +62,7 @@ func replayActions(ctx context.Context, l *lab.Lab, s lab.Scenario) error {
 	} else {
 		s = withShortPauses(s)
 	}
-	if err := s.Play(ctx, l); !errors.Is(err, lab.ErrMalformed) {
+	if err := s.Play(ctx, l); !errors.Is(err, commands.ErrMalformed) {
 		return err
 	}
 	return nil

@@ -11,6 +11,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
 	"redislab/lab"
+	"redislab/lab/commands"
 	"redislab/lab/inproc"
 	"redislab/lab/view"
 )
@@ -123,7 +124,7 @@ func TestReplayScenario(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		done := lab.Scenario{Name: topology.Text, End: 60 * time.Second, Lines: []lab.TypedLine{
+		done := lab.Scenario{Name: topology.Text, End: 60 * time.Second, Lines: []commands.TypedLine{
 			{At: 2 * time.Second, Line: "kill node-1"}, {At: 40 * time.Second, Line: "load reads 20"}, {At: 50 * time.Second, Line: "kill node-2"},
 		}}
 		r := kit.New(play.On(topology, lab.Scenario{}).Again(done.Before(50*time.Second)), inproc.Sim(), kit.Do, kit.En)
@@ -131,11 +132,11 @@ func TestReplayScenario(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer r.Close()
-		if m, err := r.Lab().FindMaster(t.Context()); err != nil || m.ID() == "node-1" {
+		if m, err := r.Lab().Parts().Fleet.FindMaster(t.Context()); err != nil || m.ID() == "node-1" {
 			t.Errorf("master is %v: %v; want no error, m.ID() other than %q", m, err, "node-1")
 		}
-		if r.Lab().MustNode("node-2").State() != view.StateUp || len(r.Lab().Loads()) != 2 {
-			t.Errorf("what came later is done as well, or what came before is not: %+v", r.Lab().Loads())
+		if r.Lab().MustNode("node-2").State() != view.StateUp || len(r.Lab().Parts().Clients.Loads()) != 2 {
+			t.Errorf("what came later is done as well, or what came before is not: %+v", r.Lab().Parts().Clients.Loads())
 		}
 		if again := r.Lab().Scenario(); len(again.Lines) != 2 {
 			t.Errorf("to go back once more, this is known: %v", again)

@@ -30,7 +30,7 @@ func describeLab(t *testing.T, l *lab.Lab) string {
 		}
 		lines = append(lines, line)
 	}
-	s := l.Loads()[0]
+	s := l.Parts().Clients.Loads()[0]
 	program := fmt.Sprintf("%d lost, %d parts fail", s.Wrong, s.Failing)
 	if s.Failing == 0 { // else the outage goes on
 		program += fmt.Sprintf(", longest outage %.1f s", s.Longest.Seconds())
@@ -66,7 +66,7 @@ func TestRewind(t *testing.T) {
 				var done []int
 				for _, line := range lines {
 					time.Sleep(30 * time.Second)
-					was, done = append(was, describeLab(t, r.Lab())), append(done, r.Lab().Loads()[0].Done)
+					was, done = append(was, describeLab(t, r.Lab())), append(done, r.Lab().Parts().Clients.Loads()[0].Done)
 					if err := r.Lab().Remember(); err != nil {
 						t.Fatal(err)
 					}
@@ -87,7 +87,7 @@ func TestRewind(t *testing.T) {
 					if got := describeLab(t, r.Lab()); got != was[i] {
 						t.Errorf("before %s, it was\n%s\nback there, it is\n%s", line, was[i], got)
 					}
-					if now := r.Lab().Loads()[0]; now.Done < done[i] || now.Done > done[i]+4*writesPerSecond {
+					if now := r.Lab().Parts().Clients.Loads()[0]; now.Done < done[i] || now.Done > done[i]+4*writesPerSecond {
 						t.Errorf("before %s, %d writes were acknowledged, and 3 s later %d", line, done[i], now.Done)
 					}
 					if again := r.Lab().Scenario(); len(again.Lines) != i {

@@ -9,6 +9,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/commands"
 	"redislab/lab/say"
 	"redislab/lab/verdict"
 	"redislab/lab/view"
@@ -29,14 +30,14 @@ type Script struct {
 
 // Result is what a script has found.
 type Result struct {
-	Verdicts []lab.Verdict // one for each expectation
+	Verdicts []commands.Verdict // one for each expectation
 	Loads    []view.LoadStatus
 	Load     view.LoadStatus
-	Writes   *lab.WriteCount // at the end; nil if they were not counted
-	Program  *ProgramResult  // nil if no program ran
-	Played   []lab.TypedLine // what was done to the lab, also by the program
-	Refused  []lab.Refusal
-	Missed   error // see [lab.Lab.CheckFaultsStruck]
+	Writes   *lab.WriteCount      // at the end; nil if they were not counted
+	Program  *ProgramResult       // nil if no program ran
+	Played   []commands.TypedLine // what was done to the lab, also by the program
+	Refused  []commands.Refusal
+	Missed   error // see [commands.Part.CheckFaultsStruck]
 	Faults   []lab.FaultEntry
 	Took     []time.Duration // like Verdicts: when each was reached, since the start and on the lab's clock
 }
@@ -44,7 +45,7 @@ type Result struct {
 // Unplayed returns the result of a script that has not begun: no expectation is met.
 func (s Script) Unplayed() (res Result) {
 	for _, e := range s.Scenario.Expectations() {
-		res.Verdicts = append(res.Verdicts, lab.Verdict{Expectation: e, Seen: say.Textf("the scenario did not get that far", "场景没有运行到这里")})
+		res.Verdicts = append(res.Verdicts, commands.Verdict{Expectation: e, Seen: say.Textf("the scenario did not get that far", "场景没有运行到这里")})
 	}
 	res.Took = make([]time.Duration, len(res.Verdicts))
 	return res
@@ -75,9 +76,9 @@ func (s Script) begin(ctx context.Context, r *kit.Run) error {
 		err := play(ctx)
 		p.showUnjudged(say.Textf("not checked", "未检查"))
 		if s.Report != nil {
-			p.result.Played, p.result.Refused, p.result.Missed = r.Lab.Scenario().Lines, r.Lab.Refusals(), r.Lab.CheckFaultsStruck()
+			p.result.Played, p.result.Refused, p.result.Missed = r.Lab.Scenario().Lines, r.Lab.Refusals(), r.Lab.Parts().Commands.CheckFaultsStruck()
 			p.result.Faults = r.Lab.FaultRecord()
-			p.result.Load, p.result.Loads = r.Lab.WriteLoad(), r.Lab.Loads()
+			p.result.Load, p.result.Loads = r.Lab.WriteLoad(), r.Lab.Parts().Clients.Loads()
 			s.Report(p.result)
 		}
 		over <- errors.Join(err, ctx.Err())
@@ -99,7 +100,7 @@ func (p *player) play(ctx context.Context) error {
 	if stopped(err) {
 		return err
 	}
-	settle := lab.ScenarioSettleTime
+	settle := commands.ScenarioSettleTime
 	if p.Slow {
 		settle += leadOutTime
 	}
@@ -107,7 +108,7 @@ func (p *player) play(ctx context.Context) error {
 		return err
 	}
 	final := sync.OnceValue(func() lab.WriteCount { return p.r.Lab.CountWrites(ctx) }) // once, so that verdicts and figures agree
-	p.judgeAtEnd(ctx, func(lab.Expectation) bool { return true }, func(context.Context) lab.WriteCount { return final() })
+	p.judgeAtEnd(ctx, func(commands.Expectation) bool { return true }, func(context.Context) lab.WriteCount { return final() })
 	if p.Report != nil {
 		w := final()
 		p.result.Writes = &w
@@ -116,12 +117,13 @@ func (p *player) play(ctx context.Context) error {
 }
 
 // stopped reports whether an error of playLines has ended the scenario early.
-func stopped(err error) bool { return err != nil && !errors.Is(err, lab.ErrMalformed) }
+func stopped(err error) bool { return err != nil && !errors.Is(err, commands.ErrMalformed) }
 
 // playLines plays a scenario's lines. If the lab can't carry out one, it shows that among the figures: with a learner, nobody waits for
 // its error.
 func (p *player) playLines(ctx context.Context, s lab.Scenario) error {
-	err := s.PlayLines(ctx, p.r.Lab, func(e lab.Expectation) { p.judge(ctx, e, p.r.Lab.CountWrites) })
+	judge := func(e commands.Expectation) { p.judge(ctx, e, p.r.Lab.CountWrites) }
+	err := commands.Scenario(s).PlayLines(ctx, p.r.Lab.Parts().Commands, judge)
 	if stopped(err) && ctx.Err() == nil {
 		p.r.Show("The scenario has stopped", "场景已中止", say.In(p.r.Lang, err), true)
 	}
@@ -129,7 +131,7 @@ func (p *player) playLines(ctx context.Context, s lab.Scenario) error {
 }
 
 // judgeAtEnd judges the chosen expectations that have no time.
-func (p *player) judgeAtEnd(ctx context.Context, chosen func(lab.Expectation) bool, count func(context.Context) lab.WriteCount) {
+func (p *player) judgeAtEnd(ctx context.Context, chosen func(commands.Expectation) bool, count func(context.Context) lab.WriteCount) {
 	for _, e := range p.Scenario.Expectations() {
 		if e.AtEnd && chosen(e) {
 			p.judge(ctx, e, count)
@@ -137,8 +139,8 @@ func (p *player) judgeAtEnd(ctx context.Context, chosen func(lab.Expectation) bo
 	}
 }
 
-func (p *player) judge(ctx context.Context, e lab.Expectation, count func(context.Context) lab.WriteCount) {
-	v := p.r.Lab.Judge(ctx, e, count)
+func (p *player) judge(ctx context.Context, e commands.Expectation, count func(context.Context) lab.WriteCount) {
+	v := p.r.Lab.Parts().Commands.Judge(ctx, e, count)
 	if ctx.Err() != nil {
 		return
 	}
@@ -166,13 +168,13 @@ func (p *player) showUnjudged(state say.Text) {
 	}
 }
 
-func (p *player) showExpectation(e lab.Expectation, state say.Text, bad bool) {
+func (p *player) showExpectation(e commands.Expectation, state say.Text, bad bool) {
 	if p.Report == nil {
 		p.r.Show(e.String(), e.String(), state.In(p.r.Lang), bad)
 	}
 }
 
 // expects reports whether the scenario has an expectation of some kind.
-func (s Script) expects(kind func(lab.Expectation) bool) bool {
+func (s Script) expects(kind func(commands.Expectation) bool) bool {
 	return slices.ContainsFunc(s.Scenario.Expectations(), kind)
 }

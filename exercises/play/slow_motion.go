@@ -19,7 +19,7 @@ func Slowly(t lab.Topology, s lab.Scenario) kit.Exercise {
 
 // startSlowMotion controls the clock and announces the lines while a scenario plays.
 func startSlowMotion(r *kit.Run, s lab.Scenario) {
-	events, cancel := r.Lab.Subscribe()
+	events, cancel := r.Lab.Parts().Fleet.Subscribe()
 	r.Background(func(ctx context.Context) {
 		defer cancel()
 		if len(s.Lines) > 0 {
@@ -79,7 +79,7 @@ func slowDownOnEvents(ctx context.Context, r *kit.Run, events <-chan view.Event)
 
 func deservesSlowMotion(e view.Event) bool {
 	return e.Fields["name"] == "+odown" || e.Fields["name"] == "+try-failover" || slices.Contains([]string{
-		lab.EventFault, lab.EventHealed, lab.EventKilled, lab.EventStopped, lab.EventStarted, lab.EventPaused, lab.EventResumed, lab.EventDamaged,
+		lab.EventFault, view.EventHealed, view.EventKilled, view.EventStopped, view.EventStarted, view.EventPaused, view.EventResumed, view.EventDamaged,
 		event.ClusterElection,
 	}, e.Kind)
 }

@@ -11,6 +11,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/commands"
 	"redislab/lab/control"
 	"redislab/lab/say"
 	"redislab/lab/view"
@@ -130,7 +131,7 @@ func (p *player) afterFirstCommand(ctx context.Context, server *control.Server, 
 			done <- nil
 		}
 	}
-	events, unsubscribe := l.Subscribe()
+	events, unsubscribe := l.Parts().Fleet.Subscribe()
 	l.Meanwhile(func(task context.Context) error { // the task exists beforehand, so that a settle right after the first command waits for it
 		for settling := false; !settling && ctx.Err() == nil; {
 			select {
@@ -138,7 +139,7 @@ func (p *player) afterFirstCommand(ctx context.Context, server *control.Server, 
 				settling = true
 			case <-ctx.Done():
 			case e := <-events:
-				settling = e.Kind == lab.EventSettling || e.Kind == view.EventAwaitingRecovery
+				settling = e.Kind == view.EventSettling || e.Kind == view.EventAwaitingRecovery
 			}
 		}
 		if unsubscribe(); isClosed(server.FirstCommand()) {
@@ -153,17 +154,17 @@ func (p *player) afterFirstCommand(ctx context.Context, server *control.Server, 
 // playOnTimeline plays the scenario from now on. It also judges what the repairs of a settle would change: outages and masters.
 func (p *player) playOnTimeline(ctx context.Context, linesPlayed *atomic.Bool) error {
 	l, lines := p.r.Lab, p.Scenario
-	l.RestartTimeline()
+	l.Parts().Commands.RestartTimeline()
 	lines.End = 0
 	err := p.playLines(ctx, lines)
 	if stopped(err) {
 		return err
 	}
 	linesPlayed.Store(true)
-	aboutLab := func(e lab.Expectation) bool { return e.AtEnd && !e.AboutLostWrites() }
+	aboutLab := func(e commands.Expectation) bool { return e.AtEnd && !e.AboutLostWrites() }
 	end := p.Scenario.End
 	if p.expects(aboutLab) {
-		end = max(end, l.Scenario().End) + lab.ScenarioSettleTime
+		end = max(end, l.Scenario().End) + commands.ScenarioSettleTime
 	}
 	if err := p.playLines(ctx, lab.Scenario{End: end, Expect: p.Scenario.Expect}); err != nil {
 		return err
@@ -175,7 +176,7 @@ func (p *player) playOnTimeline(ctx context.Context, linesPlayed *atomic.Bool) e
 // checkWrites looks for the writes that the program has reported, which repairs the lab. A learner's faults stay until the learner has
 // repaired them.
 func (p *player) checkWrites(ctx context.Context, server *control.Server, res *ProgramResult, judge bool) {
-	for p.Report == nil && !p.expects(lab.Expectation.AboutLostWrites) && hasFaults(p.r.Lab) {
+	for p.Report == nil && !p.expects(commands.Expectation.AboutLostWrites) && hasFaults(p.r.Lab) {
 		if p.r.Sleep(ctx, reportInterval) != nil {
 			return
 		}
@@ -190,10 +191,10 @@ func (p *player) checkWrites(ctx context.Context, server *control.Server, res *P
 		res.Loss = checks.Failures[len(checks.Failures)-1]
 	}
 	if judge {
-		p.judgeAtEnd(ctx, lab.Expectation.AboutLostWrites, func(context.Context) lab.WriteCount { return w })
+		p.judgeAtEnd(ctx, commands.Expectation.AboutLostWrites, func(context.Context) lab.WriteCount { return w })
 	}
 	if p.Report == nil && w.Acknowledged > 0 {
-		v := p.r.Lab.Judge(ctx, lab.Expectation{Line: "expect no lost writes"}, func(context.Context) lab.WriteCount { return w })
+		v := p.r.Lab.Parts().Commands.Judge(ctx, commands.Expectation{Line: "expect no lost writes"}, func(context.Context) lab.WriteCount { return w })
 		p.show(writesLabel, v.Seen.In(p.r.Lang), !v.OK)
 	}
 }

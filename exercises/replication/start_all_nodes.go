@@ -94,7 +94,7 @@ func expectReplicaOfInFiles(ids ...string) kit.Check {
 		r.CiteSource(kit.FromFiles)
 		var lines []string
 		for _, id := range ids {
-			file := slices.Collect(confline.All(r.Lab.MustNode(id).SavedConfig()))
+			file := slices.Collect(confline.All(r.Lab.MustNode(id).Part().SavedConfig()))
 			i := slices.IndexFunc(file, isReplicaOf)
 			if i < 0 {
 				return "", r.Errorf("%s/redis.conf has none, so a restart would make it a master", "%s/redis.conf 里没有，节点重启后会变成主节点", id)
@@ -168,7 +168,7 @@ func expectInBackground() kit.Check {
 func expectNotReady() kit.Check {
 	return expect.That("the lab says that it is not ready, and why", "实验环境报告尚未就绪，并说明原因",
 		func(_ context.Context, r *kit.Run) (string, error) {
-			for _, p := range r.Lab.Ready() {
+			for _, p := range r.Lab.Parts().Launch.Conditions() {
 				if !p.OK {
 					name, detail := p.In(r.Lang)
 					return name + ": " + detail, nil
@@ -187,7 +187,7 @@ func expectAllAnswer() kit.Check {
 				}
 			}
 			var names []string
-			for _, p := range r.Lab.Ready() {
+			for _, p := range r.Lab.Parts().Launch.Conditions() {
 				name, detail := p.In(r.Lang)
 				if !p.OK {
 					return name, errors.New(detail)

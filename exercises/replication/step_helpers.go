@@ -19,7 +19,7 @@ func wipeData(id string) expect.Action {
 		entries, err := os.ReadDir(n.Dir())
 		for _, e := range entries {
 			path := filepath.Join(n.Dir(), e.Name())
-			if path != n.ConfigFile() && path != n.LogFile() {
+			if path != n.ConfigFile() && path != n.Part().LogFile() {
 				err = errors.Join(err, files.RemoveAll(path))
 			}
 		}

@@ -11,6 +11,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/backend"
+	"redislab/lab/view"
 )
 
 // Three masters, named after the number of sentinels that watch them.
@@ -90,7 +91,7 @@ func healAndAwaitMastersUp(ctx context.Context, r *kit.Run) error {
 
 // timeToODown returns the time from a master's death to its first +odown.
 func timeToODown(r *kit.Run, name string) (time.Duration, error) {
-	dead, ok := expect.FirstEvent(r, expect.Kind(lab.EventKilled, name))
+	dead, ok := expect.FirstEvent(r, expect.Kind(view.EventKilled, name))
 	if !ok {
 		return 0, r.Errorf("%s is still running", "%s 仍在运行", name)
 	}

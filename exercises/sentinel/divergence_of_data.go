@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/backend"
+	"redislab/lab/view"
 	"redislab/node/redis/version"
 )
 
@@ -99,7 +100,7 @@ func expectDataDiffers(a, b string) kit.Check {
 func lastSentinelAction(ctx context.Context, r *kit.Run) (action string, copies int64, err error) {
 	changes := []string{"+try-failover", "+switch-master", "+convert-to-slave", "+fix-slave-config", "+slave-reconf-sent", "+demote-old-slaves"}
 	for _, e := range r.Events() {
-		if e.Kind == lab.EventSentinel && slices.Contains(changes, e.Fields["name"]) {
+		if e.Kind == view.EventSentinel && slices.Contains(changes, e.Fields["name"]) {
 			action = e.Node + ": " + e.Text
 		}
 	}

@@ -16,7 +16,7 @@ import (
 // matchEvent matches this event of a sentinel, or of any sentinel if sentinel is "".
 func matchEvent(sentinel, event string) expect.Match {
 	return func(e view.Event) bool {
-		return e.Kind == lab.EventSentinel && e.Fields["name"] == event && (sentinel == "" || e.Node == sentinel)
+		return e.Kind == view.EventSentinel && e.Fields["name"] == event && (sentinel == "" || e.Node == sentinel)
 	}
 }
 
@@ -32,7 +32,7 @@ func matchEventAbout(name string) expect.Match {
 		if e.Fields["name"] == "+switch-master" {
 			return strings.HasPrefix(e.Fields["payload"], name+" ")
 		}
-		return e.Kind == lab.EventSentinel && e.Fields["master"] == name
+		return e.Kind == view.EventSentinel && e.Fields["master"] == name
 	}
 }
 
@@ -85,7 +85,7 @@ func expectODownReached(sentinel, master, end string) kit.Check {
 func OdownEventsAtLastAttempt(events []view.Event, addr string) (attempt map[string]view.Event) {
 	down := map[string]view.Event{}
 	for _, e := range events {
-		if e.Kind != lab.EventSentinel || e.Fields["role"] != "master" || e.Fields["addr"] != addr {
+		if e.Kind != view.EventSentinel || e.Fields["role"] != "master" || e.Fields["addr"] != addr {
 			continue
 		}
 		switch e.Fields["name"] {

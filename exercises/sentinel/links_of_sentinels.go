@@ -9,7 +9,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
+	"redislab/lab/callopt"
 )
 
 // sentinelLinksLesson: which connections sentinels keep open, and how often they send what.
@@ -75,7 +75,7 @@ func linksTo(ctx context.Context, r *kit.Run, node, kind string) (map[string][]l
 	}
 	out := map[string][]link{}
 	for _, s := range r.Lab.Sentinels() {
-		id, err := expect.Ask(lab.WithCalls(ctx, nil), r, s.ID(), "SENTINEL", "MYID") // only the list is evidence
+		id, err := expect.Ask(callopt.WithCalls(ctx, nil), r, s.ID(), "SENTINEL", "MYID") // only the list is evidence
 		if err != nil {
 			return nil, err
 		}

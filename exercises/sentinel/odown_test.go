@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"redislab/exercises/sentinel"
-	"redislab/lab"
 	"redislab/lab/view"
 )
 
@@ -27,7 +26,7 @@ func TestOdownAtAttempt(t *testing.T) {
 		var events []view.Event
 		for _, line := range tt.events {
 			w := append(strings.Fields(line), "")
-			events = append(events, view.Event{Kind: lab.EventSentinel, Node: w[0],
+			events = append(events, view.Event{Kind: view.EventSentinel, Node: w[0],
 				Fields: map[string]string{"name": w[1], "role": "master", "addr": "127.0.0.1:" + w[2], "payload": w[3]}})
 		}
 		var got []string

@@ -7,7 +7,7 @@ import (
 	"redislab/exercises/internal/program"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
-	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/redis/event"
 	"redislab/node/redis/version"
 )
@@ -113,13 +113,13 @@ func expectRoleTimeRestarts() kit.Check {
 func returnAndDemotionTimes(r *kit.Run) (back, told time.Time) {
 	for _, e := range r.Events() {
 		switch {
-		case e.Kind == lab.EventKilled && e.Node == node1:
+		case e.Kind == view.EventKilled && e.Node == node1:
 			back, told = time.Time{}, time.Time{}
-		case (e.Kind == event.Ready || e.Kind == lab.EventStarted) && e.Node == node1: // the lab may notice the start late
+		case (e.Kind == event.Ready || e.Kind == view.EventStarted) && e.Node == node1: // the lab may notice the start late
 			if back.IsZero() || e.At.Before(back) {
 				back = e.At
 			}
-		case e.Kind == lab.EventSentinel && e.Fields["name"] == "+convert-to-slave" && told.IsZero():
+		case e.Kind == view.EventSentinel && e.Fields["name"] == "+convert-to-slave" && told.IsZero():
 			told = e.At
 		}
 	}
@@ -142,7 +142,7 @@ func expectDemotedAfterHellos() kit.Check {
 func answerWhatComesBack(ctx context.Context, r *kit.Run) (string, error) {
 	back, told := returnAndDemotionTimes(r)
 	role, err := expect.Field(ctx, r, node1, "replication", "role")
-	refused, unread := r.Lab.MustNode(node1).Errors(ctx, "READONLY")
+	refused, unread := r.Lab.Parts().Clients.Errors(ctx, r.Lab.MustNode(node1).Part(), "READONLY")
 	lateWriteNoteVal.Set(r, "")
 	if refused > 0 {
 		lateWriteNoteVal.Set(r, r.Say(" Your own write came later than that, so the node refused it.", "你的写入来得更晚，所以被拒绝了。"))

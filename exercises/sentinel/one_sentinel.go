@@ -8,6 +8,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 )
 
 // oneSentinelLesson: the smallest setup. It works until its only sentinel fails.
@@ -55,7 +56,7 @@ func oneSentinelLesson() kit.Exercise {
 // expectRoleUnchanged expects a node to keep its role for a long time after another node has died.
 func expectRoleUnchanged(node, role, after string) kit.Check {
 	c := expect.NoEvent(node+" stays "+role+", long after "+after+" died", after+" 宕机很久之后，"+node+" 仍是 "+role,
-		4*time.Minute, 4*time.Second, expect.Kind(lab.EventKilled, after), matchEvent("", "+switch-master"))
+		4*time.Minute, 4*time.Second, expect.Kind(view.EventKilled, after), matchEvent("", "+switch-master"))
 	quiet := withWatchedEvents("+switch-master", c)
 	return andThen(quiet, func(ctx context.Context, r *kit.Run, seen string) (string, error) {
 		is, err := expect.Role(node, role).Probe(ctx, r)

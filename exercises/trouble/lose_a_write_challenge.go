@@ -36,7 +36,7 @@ func expectWritesAcknowledged() kit.Check {
 func expectLostByAFault() kit.Check {
 	c := expect.That("a fault has lost an acknowledged write", "故障导致已确认的写入丢失", func(ctx context.Context, r *kit.Run) (string, error) {
 		chosen, err := r.View(ctx).MasterOf("")
-		if err == nil && !r.Lab.IsSilent(lab.ClientEnd, r.Lab.MustNode(chosen.Node).Addr()) {
+		if err == nil && !r.Lab.Parts().Fleet.IsSilent(lab.ClientEnd, r.Lab.MustNode(chosen.Node).Addr()) {
 			err = r.Lab.Ledger().Verify(ctx, r.Lab.MustNode(chosen.Node).Client())
 		}
 		if err != nil {
@@ -48,7 +48,7 @@ func expectLostByAFault() kit.Check {
 			return seen, r.Errorf("all writes are there", "所有写入都还在")
 		}
 		broken := slices.ContainsFunc(r.Events(), func(e view.Event) bool {
-			return e.Kind == lab.EventKilled || e.Kind == lab.EventStopped || e.Kind == event.Sentinel && e.Fields["name"] == "+promoted-slave"
+			return e.Kind == view.EventKilled || e.Kind == view.EventStopped || e.Kind == event.Sentinel && e.Fields["name"] == "+promoted-slave"
 		})
 		return seen, expect.ErrorIf(r, !broken, "they were deleted: no master has ended or been replaced", "它们是被删除的：没有主节点退出或被取代")
 	}).In(recoveryTimeout)
@@ -60,6 +60,6 @@ func expectLostByAFault() kit.Check {
 
 // isFaultOrFailover reports whether an event is a fault or the beginning of a failover.
 func isFaultOrFailover(e view.Event) bool {
-	faults := []string{lab.EventKilled, lab.EventStopped, lab.EventPaused, lab.EventFault}
+	faults := []string{view.EventKilled, view.EventStopped, view.EventPaused, lab.EventFault}
 	return slices.Contains(faults, e.Kind) || e.Kind == event.Sentinel && e.Fields["name"] == "+try-failover"
 }

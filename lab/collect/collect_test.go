@@ -159,7 +159,7 @@ func TestFirstAddress(t *testing.T) {
 			if dialed = append(dialed, addr); addr == o.Addr {
 				addr = l.MustNode("node-1").Addr()
 			}
-			return l.Dial(ctx, lab.ClientEnd, addr)
+			return l.Parts().Clients.Dial(ctx, lab.ClientEnd, addr)
 		}
 		o.Addr = "localhost:1" // a tunnel
 		_, report := collectAndExplain(t, o)
@@ -188,7 +188,7 @@ func TestPortForwardWithSamePort(t *testing.T) {
 		inproc.Simulate(t, topology, func(t *testing.T, l *lab.Lab) {
 			o := optionsFor(l, "node-1")
 			o.Dial = func(ctx context.Context, _, addr string) (net.Conn, error) {
-				c, err := l.Dial(ctx, lab.ClientEnd, strings.ReplaceAll(addr, host, "127.0.0.1"))
+				c, err := l.Parts().Clients.Dial(ctx, lab.ClientEnd, strings.ReplaceAll(addr, host, "127.0.0.1"))
 				if addr == o.Addr {
 					return forwardedConn{c}, err
 				}
@@ -362,7 +362,7 @@ func checkOnlyReads(t *testing.T, l *lab.Lab) {
 	o := optionsFor(l, "node-1")
 	o.Login.User = "collect"
 	o.Dial = func(ctx context.Context, _, addr string) (net.Conn, error) {
-		c, err := l.Dial(ctx, lab.ClientEnd, addr)
+		c, err := l.Parts().Clients.Dial(ctx, lab.ClientEnd, addr)
 		return recordingConn{c, checkListed}, err
 	}
 	result, report := collectAndExplain(t, o)
@@ -378,7 +378,7 @@ func checkOnlyReads(t *testing.T, l *lab.Lab) {
 
 // monitor starts MONITOR. The function that it returns lists the commands of clients that have logged in with a user name.
 func monitor(t *testing.T, l *lab.Lab, n *lab.Node) func() [][]string {
-	c, err := l.Dial(t.Context(), lab.ClientEnd, n.Addr())
+	c, err := l.Parts().Clients.Dial(t.Context(), lab.ClientEnd, n.Addr())
 	check(t, err)
 	t.Cleanup(func() { c.Close() })
 	_, err = c.Write(resp.AppendCommand(nil, "MONITOR"))

@@ -38,7 +38,7 @@ func TestUnreachableAddresses(t *testing.T) {
 					if addr == published {
 						addr = l.MustNode(c.first).Addr()
 					}
-					return l.Dial(ctx, lab.ClientEnd, addr)
+					return l.Parts().Clients.Dial(ctx, lab.ClientEnd, addr)
 				}
 				result, report := collectAndExplain(t, collect.Options{Addr: published, Dial: dial})
 				if got := currentKinds(report); !slices.Equal(got, c.want) || len(report.Nodes) != 2 {

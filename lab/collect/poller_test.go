@@ -15,7 +15,9 @@ import (
 )
 
 func pollerOf(l *lab.Lab, id string) *collect.Poller {
-	dial := func(ctx context.Context, _, addr string) (net.Conn, error) { return l.Dial(ctx, lab.ClientEnd, addr) }
+	dial := func(ctx context.Context, _, addr string) (net.Conn, error) {
+		return l.Parts().Clients.Dial(ctx, lab.ClientEnd, addr)
+	}
 	return collect.NewPoller(collect.Options{Addr: l.MustNode(id).Addr(), Dial: dial})
 }
 

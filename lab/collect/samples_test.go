@@ -90,7 +90,7 @@ func TestOwnErrorsPrecedeSamples(t *testing.T) {
 					if addr == o.Addr {
 						addr = master.Addr()
 					}
-					return l.Dial(ctx, lab.ClientEnd, addr)
+					return l.Parts().Clients.Dial(ctx, lab.ClientEnd, addr)
 				}
 				files := collectFiles(t.Context(), t, o)
 				samples := samplesIn(files[o.Addr])
@@ -115,7 +115,7 @@ func TestSecondSampleBehindLoadBalancer(t *testing.T) {
 			if addr == o.Addr {
 				addr, behind = l.MustNode(behind).Addr(), "node-2"
 			}
-			return l.Dial(ctx, lab.ClientEnd, addr)
+			return l.Parts().Clients.Dial(ctx, lab.ClientEnd, addr)
 		}
 		if text := collectFiles(t.Context(), t, o)[l.MustNode("node-1").Addr()]; len(samplesIn(text)) != 2 {
 			t.Errorf("want two samples in:\n%s", text)
@@ -176,7 +176,7 @@ func TestMissingHasServersError(t *testing.T) {
 		inproc.Simulate(t, lab.OneToOne(), func(t *testing.T, l *lab.Lab) {
 			o, replica := optionsFor(l, "node-1"), l.MustNode("node-2").Addr()
 			o.Dial = func(ctx context.Context, _, addr string) (net.Conn, error) {
-				c, err := l.Dial(ctx, lab.ClientEnd, addr)
+				c, err := l.Parts().Clients.Dial(ctx, lab.ClientEnd, addr)
 				if addr == replica {
 					c = cannedConn{c, strings.NewReader("+OK\r\n-" + refusal + ". " + password + "\r\n")}
 				}

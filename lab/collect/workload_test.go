@@ -102,7 +102,7 @@ func checkPasses(t *testing.T, l *lab.Lab, when string, beforeSample func()) {
 	o := optionsFor(l, "node-1")
 	o.Interval = time.Millisecond
 	o.Dial = func(ctx context.Context, _, addr string) (net.Conn, error) {
-		conn, err := l.Dial(ctx, lab.ClientEnd, addr)
+		conn, err := l.Parts().Clients.Dial(ctx, lab.ClientEnd, addr)
 		return hookedConn{conn, beforeSample}, err
 	}
 	result, err := collect.Run(t.Context(), o)
@@ -110,7 +110,7 @@ func checkPasses(t *testing.T, l *lab.Lab, when string, beforeSample func()) {
 	var in evidence.Input
 	check(t, result.AddTo(&in))
 	for _, n := range l.Nodes() {
-		check(t, in.AddPaths(n.LogFile()))
+		check(t, in.AddPaths(n.Part().LogFile()))
 	}
 	report, err := in.Explain()
 	check(t, err)

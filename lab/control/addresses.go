@@ -40,7 +40,7 @@ func (s *Server) Info() Info { return s.infoFor(lab.ClientEnd) }
 
 func (s *Server) infoFor(client string) Info {
 	l := s.lab
-	info := Info{URL: s.URL(), Topology: l.Topology().Name, Backend: l.Backend().Name(), Speed: l.Speed(), Client: client, Sentinels: []Node{}}
+	info := Info{URL: s.URL(), Topology: l.Topology().Name, Backend: l.Backend().Name(), Speed: l.Parts().Fleet.Life.Speed(), Client: client, Sentinels: []Node{}}
 	nodes, addrs, endpoint := l.Nodes(), map[string]string{}, ""
 	for _, n := range nodes {
 		at := s.addressOf(n, client)

@@ -3,8 +3,6 @@ package control
 import (
 	"cmp"
 	"context"
-	"crypto/tls"
-	"net"
 	"net/http"
 	"slices"
 	"strings"
@@ -14,7 +12,6 @@ import (
 	"redislab/lab"
 	"redislab/lab/base/lists"
 	"redislab/lab/internal/clients/history"
-	"redislab/lab/internal/nodes/adminconn"
 	"redislab/lab/say"
 	"redislab/lab/verdict"
 )
@@ -183,7 +180,7 @@ func (s *Server) unaskedFindings(ctx context.Context, h *checkHistory, find writ
 	last := h.lastCheck
 	h.mu.Unlock()
 	f := h.findings(ctx, func(ctx context.Context, writes []history.Write) ([]string, error) {
-		isUnchanged := last.writes == len(writes) && last.faults == s.lab.TypedFaults()
+		isUnchanged := last.writes == len(writes) && last.faults == s.lab.Parts().Commands.TypedFaults()
 		open := last.withoutLost(writes)
 		if isUnchanged || len(open) == 0 {
 			return nil, nil
@@ -255,7 +252,7 @@ func (s *Server) checkCommand(ctx context.Context, _ []string) (Reply, error) {
 		return Reply{Checks: &c}, err
 	}
 	result := answeredCheck{
-		writes: c.Acked, faults: s.lab.TypedFaults(), violations: len(found.violations), lost: c.Lost,
+		writes: c.Acked, faults: s.lab.Parts().Commands.TypedFaults(), violations: len(found.violations), lost: c.Lost,
 	}
 	h.mu.Lock()
 	h.lastCheck = result
@@ -265,15 +262,4 @@ func (s *Server) checkCommand(ctx context.Context, _ []string) (Reply, error) {
 		err = checkFailed(say.Errorf("%s", "%s", strings.Join(reasons, "; ")))
 	}
 	return Reply{Checks: &c}, err
-}
-
-// adminConn returns a connection of the lab itself, which no fault affects.
-func adminConn(l *lab.Lab, n *lab.Node) *adminconn.Conn {
-	return adminconn.New(func(ctx context.Context) (net.Conn, error) {
-		conn, err := l.Backend().Dial(ctx, lab.LabEnd, n.Addr())
-		if config := l.TLSConfig(); err == nil && config != nil {
-			conn = tls.Client(conn, config)
-		}
-		return conn, err
-	}, n.Spec().Password())
 }

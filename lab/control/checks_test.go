@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/commands"
 	"redislab/lab/control"
 	"redislab/lab/verdict"
 	"redislab/lab/view"
@@ -44,7 +45,7 @@ func TestCheckFailsForASlipOnlyIfStrict(t *testing.T) {
 func TestCheckLeavesAScenariosSlipsToItsPlayer(t *testing.T) {
 	t.Setenv("REDISLAB_STRICT", "")
 	a := serve(t, "single", control.Options{Strict: true})
-	if err := (lab.Scenario{Lines: []lab.TypedLine{{Line: "fill-disk node-1"}}}).Play(t.Context(), a.lab); err != nil {
+	if err := (lab.Scenario{Lines: []commands.TypedLine{{Line: "fill-disk node-1"}}}).Play(t.Context(), a.lab); err != nil {
 		t.Fatal(err)
 	}
 	if got := a.do("check").Checks.Verdict; got != verdict.Passed {
@@ -105,7 +106,7 @@ func TestCheckThatTimesOutKeepsTheBrokenRules(t *testing.T) {
 // disturbances returns how often the lab has started, resumed or healed something.
 func (a api) disturbances() (n int) {
 	for _, e := range a.lab.Events() {
-		if e.Kind == lab.EventStarted || e.Kind == lab.EventResumed || e.Kind == lab.EventHealed {
+		if e.Kind == view.EventStarted || e.Kind == view.EventResumed || e.Kind == view.EventHealed {
 			n++
 		}
 	}
@@ -176,7 +177,7 @@ func TestInspectOnlyReads(t *testing.T) {
 func TestResetsRepairOnlyIfReadingCantJudge(t *testing.T) {
 	a := serve(t, "single", control.Options{KeepChecks: true, ReadsFirst: true})
 	a.do("acked lost", "reset")
-	if slices.ContainsFunc(a.lab.Events(), func(e view.Event) bool { return e.Kind == lab.EventSettling }) {
+	if slices.ContainsFunc(a.lab.Events(), func(e view.Event) bool { return e.Kind == view.EventSettling }) {
 		t.Error("the lab has settled, want no repair")
 	}
 	a.do("@node-1 SET k v", "acked k", "kill node-1", "reset", "reset")

@@ -11,8 +11,8 @@ import (
 	"redislab/lab"
 	"redislab/lab/base/lists"
 	"redislab/lab/base/spelling"
+	"redislab/lab/commands"
 	"redislab/lab/internal/faults/fault"
-	"redislab/lab/internal/nodes/adminconn"
 	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/lab/view/rule"
@@ -95,14 +95,14 @@ func (s *Server) execInLab(ctx context.Context, words []string) (Reply, error) {
 	if !slices.Contains(names, verb) {
 		return Reply{}, badCommand(say.Errorf("unknown lab command %q; the closest is %s, and help lists all", "未知的命令 %q；最接近的是 %s，help 会列出所有命令", verb, spelling.Closest(verb, names)))
 	}
-	if _, err := lab.ParseCommand(line); err != nil {
+	if _, err := commands.Parse(line); err != nil {
 		return Reply{}, badCommand(err)
 	}
 	if err := s.checkClientNames(line); err != nil {
 		return Reply{}, err
 	}
 	var found findings
-	if verb == "reset" && s.opts.KeepChecks && !s.lab.KeepsDir() { // such a lab refuses the reset, and needs its data
+	if verb == "reset" && s.opts.KeepChecks && !s.lab.Parts().Fleet.KeepsDir() { // such a lab refuses the reset, and needs its data
 		found = s.findingsBeforeReset(ctx)
 	}
 	answer, err := s.lab.Exec(ctx, line)
@@ -142,14 +142,14 @@ func (s *Server) sendToNode(ctx context.Context, name string, command []string) 
 	if len(command) == 0 {
 		return nil, badCommand(say.Errorf("usage: @NODE REDIS-COMMAND", "用法：@NODE REDIS-COMMAND"))
 	}
-	n, err := s.lab.FindNode(ctx, name)
+	n, err := s.lab.Parts().Fleet.FindNode(ctx, name)
 	if err != nil {
 		return nil, err
 	}
-	conn := adminConn(s.lab, n) // not shared, since SELECT or SUBSCRIBE would change it
+	conn := n.FirstLoginConn() // not shared, since SELECT or SUBSCRIBE would change it
 	defer conn.Close()
 	line := strings.Join(lists.Map(command, resp.Word), " ")
-	server := fault.Server{IsSentinel: n.Spec().Sentinel, IsUp: n.State() == view.StateUp, Connect: func() *adminconn.Conn { return adminConn(s.lab, n) }}
+	server := fault.Server{IsSentinel: n.Spec().Sentinel, IsUp: n.State() == view.StateUp, Connect: n.FirstLoginConn}
 	effect := fault.Watch(ctx, [][]string{{line}}, []fault.Server{server})
 	replies, err := conn.Do(ctx, command)
 	if err != nil {
@@ -158,10 +158,10 @@ func (s *Server) sendToNode(ctx context.Context, name string, command []string) 
 	answer, err := jsonValue(replies[0]), replies[0].Err()
 	hasMissed := fault.IsRedisCommand(line) && (err != nil || effect.ChangedNothing(ctx, fmt.Sprint(answer)))
 	if err == nil {
-		s.lab.RecordEffect(n.ID(), line, !hasMissed && !effect.MetOnlyTheLab(ctx))
+		s.lab.Parts().Commands.RecordEffect(ctx, n.ID(), line, !hasMissed && !effect.MetOnlyTheLab(ctx))
 	}
 	if !hasMissed { // otherwise it would count as a fault that the program has met
-		s.lab.Record(n.ID(), line)
+		s.lab.Parts().Commands.Record(n.ID(), line)
 	}
 	return answer, err
 }

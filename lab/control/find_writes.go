@@ -25,7 +25,7 @@ func (s *Server) settleAndFind(ctx context.Context, writes []history.Write) ([]s
 	if v.IsCluster() {
 		return s.missingAt(ctx, v.SlotMap(), writes)
 	}
-	master, err := s.lab.FindMaster(ctx)
+	master, err := s.lab.Parts().Fleet.FindMaster(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -43,7 +43,7 @@ func (s *Server) findOrRepair(ctx context.Context, writes []history.Write) ([]st
 
 // findWithoutRepair is a writeFinder that only reads.
 func (s *Server) findWithoutRepair(ctx context.Context, writes []history.Write) ([]string, error) {
-	v, risks := s.lab.DataRisks(ctx)
+	v, risks := s.lab.Parts().Faults.DataRisks(ctx)
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
@@ -99,9 +99,9 @@ func (s *Server) missingAt(ctx context.Context, owners []view.Owned, writes []hi
 // its elements, members, fields or entry IDs.
 func hasWrite(ctx context.Context, n *lab.Node, write []string) (bool, error) {
 	ask := func(command ...string) (resp.Value, error) {
-		replies, err := n.Probe(ctx, command)
+		replies, err := n.Part().Probe(ctx, command)
 		if err != nil { // a sentinel closes a node's connections when it changes its role
-			replies, err = n.Probe(ctx, command)
+			replies, err = n.Part().Probe(ctx, command)
 		}
 		if err != nil {
 			return resp.Value{}, err

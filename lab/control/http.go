@@ -156,7 +156,7 @@ func (s *Server) serveEvents(w http.ResponseWriter, r *http.Request) (err error)
 		}
 	}
 	w.Header().Set("Content-Type", "application/x-ndjson")
-	later, cancel := s.lab.Subscribe()
+	later, cancel := s.lab.Parts().Fleet.Subscribe()
 	defer cancel()
 	defer context.AfterFunc(r.Context(), cancel)()
 	encoder := newEncoder(w)

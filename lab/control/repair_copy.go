@@ -16,10 +16,10 @@ import (
 // repairAndFind is settleAndFind, but keeps a copy of a kept folder's data if the repair may have erased some of it.
 func (s *Server) repairAndFind(ctx context.Context, writes []history.Write) ([]string, error) {
 	l := s.lab
-	if !l.KeepsDir() || !needsRepair(ctx, l) {
+	if !l.Parts().Fleet.KeepsDir() || !needsRepair(ctx, l) {
 		return s.settleAndFind(ctx, writes)
 	}
-	repair, err := keptdir.BeforeRepair(l.Dir(), func(path string) error { return l.CopyData(ctx, path) })
+	repair, err := keptdir.BeforeRepair(l.Dir(), func(path string) error { return l.Parts().Moments.CopyData(ctx, path) })
 	if err != nil {
 		return nil, say.Errorf("nothing was repaired, because the lab can't copy its data first: %w",
 			"无法先复制数据，因此没有进行修复：%w", err)
@@ -46,7 +46,7 @@ func hasEnded(n *lab.Node) bool {
 // needsRepair reports whether settling may do more than wait. Faults of clients don't count: they keep no node from
 // copying another. A replica without its link does, since a full disk may be all that keeps it from a full resync.
 func needsRepair(ctx context.Context, l *lab.Lab) bool {
-	v, risks := l.DataRisks(ctx)
+	v, risks := l.Parts().Faults.DataRisks(ctx)
 	isOutOfSync := func(n view.NodeView) bool { return n.Role == view.Replica && n.LinkStatus != "up" }
 	if slices.ContainsFunc(l.Nodes(), hasEnded) || slices.ContainsFunc(v.Nodes, isOutOfSync) {
 		return true
@@ -57,7 +57,7 @@ func needsRepair(ctx context.Context, l *lab.Lab) bool {
 func servedBy(ctx context.Context, l *lab.Lab) keptdir.Served {
 	v, served := l.View(ctx), keptdir.Served{Now: l.Clock().Now}
 	for _, n := range l.Nodes() {
-		served.Ask(ctx, v, n.ID(), n.Probe)
+		served.Ask(ctx, v, n.ID(), n.Part().Probe)
 	}
 	return served
 }

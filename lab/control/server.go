@@ -100,11 +100,11 @@ func Serve(l *lab.Lab, o Options) (*Server, error) {
 	}
 	s.http = &http.Server{Handler: http.HandlerFunc(s.serveHTTP), ReadHeaderTimeout: 10 * time.Second, MaxHeaderBytes: maxBodyBytes}
 	s.goroutines.Go(func() { _ = s.http.Serve(listener) }) // until Close
-	events, cancel := l.Subscribe()
+	events, cancel := l.Parts().Fleet.Subscribe()
 	s.stopEvents = cancel
 	s.goroutines.Go(func() {
 		for e := range events {
-			if e.Kind == lab.EventStarted || e.Kind == lab.EventKilled || e.Kind == lab.EventStopped || e.Kind == lab.EventExited {
+			if e.Kind == view.EventStarted || e.Kind == view.EventKilled || e.Kind == view.EventStopped || e.Kind == view.EventExited {
 				_ = s.syncGateways() // the next command reports it
 			}
 		}
@@ -137,7 +137,7 @@ func (s *Server) FirstCommand() <-chan struct{} { return s.firstCommand }
 func (s *Server) MetFault() bool { return s.metFault.Load() }
 
 func (s *Server) noteContact() {
-	if !s.MetFault() && s.lab.TypedFaults() > 0 && !s.metFault.Swap(true) {
+	if !s.MetFault() && s.lab.Parts().Commands.TypedFaults() > 0 && !s.metFault.Swap(true) {
 		go s.syncGateways() // not here, since Close holds the lock while it waits for this connection; the next command reports an error
 	}
 }
@@ -174,7 +174,7 @@ func (s *Server) gatewayFor(client string) (*gateway.Gateway, error) {
 	cfg := gateway.Config{
 		Dial: func(ctx context.Context, addr string) (net.Conn, error) {
 			s.noteContact()
-			return s.lab.Dial(ctx, client, addr)
+			return s.lab.Parts().Clients.Dial(ctx, client, addr)
 		},
 		TLS: s.lab.TLSConfig(), Announce: s.announce,
 		OnCommand: func() {

@@ -209,7 +209,7 @@ func TestEventsAreFollowed(t *testing.T) {
 		if after++; json.Unmarshal(lines.Bytes(), &e) != nil || e.Seq != after {
 			t.Fatalf("got %s, want event %d", lines.Text(), after)
 		}
-		if e.Kind == lab.EventKilled {
+		if e.Kind == view.EventKilled {
 			return
 		}
 	}

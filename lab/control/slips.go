@@ -9,6 +9,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/base/lists"
 	"redislab/lab/base/secret"
+	"redislab/lab/commands"
 	"redislab/lab/internal/faults/faultlog"
 	"redislab/lab/say"
 	"redislab/lab/verdict"
@@ -18,7 +19,7 @@ import (
 // withEarlier all. Whoever plays a scenario answers for its lines. Call it before settle, since a fault might meet a
 // node that restarts.
 func (s *Server) slips(withEarlier bool) []lab.FaultEntry {
-	read := s.lab.FaultRecordSinceReset
+	read := s.lab.Parts().Audit.EntriesSinceReset
 	if withEarlier {
 		read = s.lab.FaultRecord
 	}
@@ -31,7 +32,7 @@ func (s *Server) slips(withEarlier bool) []lab.FaultEntry {
 
 // checkClientNames refuses a fault on a client that has no addresses. After a typo, a test would pass without a fault.
 func (s *Server) checkClientNames(line string) error {
-	spec, args := lab.LookupCommand(line)
+	spec, args := commands.Lookup(line)
 	if spec.Name == "find" {
 		return nil
 	}
@@ -59,12 +60,12 @@ func (s *Server) noteIfMisspelled(line string, err error) {
 	if err == nil || !s.opts.KeepChecks {
 		return
 	}
-	_, syntaxErr := lab.ParseCommand(line)
+	_, syntaxErr := commands.Parse(line)
 	isUnknown := errors.Is(err, faultlog.ErrUnknownName) || s.checkClientNames(line) != nil
 	if syntaxErr == nil && !isUnknown {
 		return
 	}
-	spec, _ := lab.LookupCommand(line)
+	spec, _ := commands.Lookup(line)
 	problem := say.Sprintf(s.opts.Lang, "%q was refused: %s", "%q 被拒绝：%s", line, say.In(s.opts.Lang, err))
 	s.mu.Lock()
 	defer s.mu.Unlock()

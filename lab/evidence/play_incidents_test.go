@@ -375,7 +375,7 @@ func playIncident(t *testing.T, kind incidentKind, backend backend.Backend, seed
 	kind.play(&p)
 	in := incident{Kind: kind.name, Failovers: p.truth}
 	for _, n := range l.Nodes() {
-		log, err := os.ReadFile(n.LogFile())
+		log, err := os.ReadFile(n.Part().LogFile())
 		p.must(err)
 		conf, _ := os.ReadFile(filepath.Join(n.Dir(), "nodes.conf")) // only a cluster has it
 		if n.Spec().Sentinel {

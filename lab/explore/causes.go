@@ -12,6 +12,7 @@ import (
 	"redislab/lab/internal/clients/history"
 	"redislab/lab/internal/clients/story"
 	"redislab/lab/say"
+	"redislab/lab/view"
 	"redislab/node/redis/event"
 )
 
@@ -46,7 +47,7 @@ func (r runRecord) reachedNewMaster(k *recordedCommand) bool {
 // the replica that replaces it: then the write was on its disk, or lost earlier.
 func (r runRecord) demotionEvent(k *recordedCommand) *timedEvent {
 	e := r.firstEventAfter(k.at, func(e timedEvent) bool { return e.Node == k.node && e.Kind == event.Role })
-	start := r.firstEventAfter(k.at, func(e timedEvent) bool { return e.Node == k.node && e.Kind == lab.EventStarted })
+	start := r.firstEventAfter(k.at, func(e timedEvent) bool { return e.Node == k.node && e.Kind == view.EventStarted })
 	if e == nil || start == nil || r.firstEventAfter(start.at, k.isSucceededAt) != nil {
 		return e
 	}
@@ -120,7 +121,7 @@ func (r runRecord) lastLinkFaultBefore(at time.Duration, a, b string) (since tim
 		case e.at > at:
 		case e.Kind == lab.EventFault && e.Fields["kind"] == "cut" && touches && !ok:
 			since, ok = e.at, true
-		case e.Kind == lab.EventHealed && (touches || ends[0] == ""):
+		case e.Kind == view.EventHealed && (touches || ends[0] == ""):
 			ok = false
 		}
 	}
@@ -134,7 +135,7 @@ func (r runRecord) nodeSpec(id string) backend.NodeSpec {
 // findLostInRestart finds writes that were not on the disk of a master when it started again, still as the master.
 func (r runRecord) findLostInRestart(about commandFilter) *finding {
 	for _, start := range r.events {
-		if start.Kind != lab.EventStarted {
+		if start.Kind != view.EventStarted {
 			continue
 		}
 		kept, wiped := r.persistedUntil(start)
@@ -173,9 +174,9 @@ func (r runRecord) persistedUntil(start timedEvent) (until time.Duration, wiped 
 	for _, e := range r.events {
 		switch {
 		case e.Node != start.Node || e.Seq >= start.Seq:
-		case e.Fields["kind"] == "wipe", e.Kind == lab.EventDiskLost:
+		case e.Fields["kind"] == "wipe", e.Kind == view.EventDiskLost:
 			until, wiped = 0, true
-		case e.Kind == event.SaveEnd && e.Fields["ok"] == "true", e.Kind == lab.EventStopped && saves, logs && (e.Kind == lab.EventKilled || e.Kind == lab.EventExited || e.Kind == lab.EventStopped):
+		case e.Kind == event.SaveEnd && e.Fields["ok"] == "true", e.Kind == view.EventStopped && saves, logs && (e.Kind == view.EventKilled || e.Kind == view.EventExited || e.Kind == view.EventStopped):
 			until, wiped = e.at, false
 		}
 	}

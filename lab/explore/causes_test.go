@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/commands"
 	"redislab/lab/internal/clients/history"
 	"redislab/lab/internal/clients/traffic"
 	"redislab/lab/say"
@@ -16,7 +17,7 @@ import (
 func recordWithFaultAt(at time.Duration) runRecord {
 	return runRecord{
 		topology: lab.OneToOne(),
-		lines:    []lab.TypedLine{{At: at, Line: "pause node-1"}},
+		lines:    []commands.TypedLine{{At: at, Line: "pause node-1"}},
 		traffic:  &traffic.Log{},
 	}
 }

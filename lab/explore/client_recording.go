@@ -109,7 +109,7 @@ func (r *Run) dial(ctx context.Context, from, addr string, dial func(ctx context
 	conn, err := dial(ctx, from, addr)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if !r.inBubble() && err == nil && from == lab.LabEnd {
+	if !r.inBubble() && err == nil && from == netfault.LabEnd {
 		r.realTime.labAddrs[conn.LocalAddr().String()] = true
 	}
 	if node == nil || node.Spec().Sentinel {
@@ -131,7 +131,7 @@ func (r *Run) dial(ctx context.Context, from, addr string, dial func(ctx context
 // nodeDialedBy returns the node at addr. It returns nil for the program's own servers, and for dials that are not the program's.
 func (r *Run) nodeDialedBy(from, addr string) *lab.Node {
 	l := r.currentLab()
-	if l == nil || from == lab.LabEnd {
+	if l == nil || from == netfault.LabEnd {
 		return nil
 	}
 	host, port, _ := net.SplitHostPort(addr)

@@ -7,6 +7,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/say"
+	"redislab/lab/view"
 	"redislab/node/redis/event"
 	"redislab/node/redis/why"
 )
@@ -59,7 +60,7 @@ func (r runRecord) findLeftBehind(commandFilter) *finding {
 		switch e.Kind {
 		case event.Role:
 			follows[e.Node] = e.Fields["master"]
-		case lab.EventNewIP:
+		case view.EventNewIP:
 			givenUp[e.Fields["old"]] = e
 			delete(givenUp, e.Fields["addr"])
 		}
@@ -82,7 +83,7 @@ func (r runRecord) soughtAtOldIPs(sentinel string) (ids []string) {
 		}
 	}
 	for _, e := range r.events {
-		if e.Kind == lab.EventNewIP && isDown[e.Fields["old"]] && !slices.Contains(ids, e.Node) {
+		if e.Kind == view.EventNewIP && isDown[e.Fields["old"]] && !slices.Contains(ids, e.Node) {
 			ids = append(ids, e.Node)
 		}
 	}

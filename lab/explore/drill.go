@@ -7,9 +7,9 @@ import (
 	"sync"
 	"time"
 
-	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/base/lists"
+	"redislab/lab/commands"
 	"redislab/lab/say"
 	"redislab/lab/verdict"
 )
@@ -42,7 +42,7 @@ type DrillRow struct {
 	Name    string
 	Title   say.Text
 	Verdict verdict.Verdict
-	Lines   []lab.TypedLine // what was done to the lab
+	Lines   []commands.TypedLine // what was done to the lab
 
 	// Since the fault; negative if it was not back. If the fault precedes the program's start, ProgramBack is how much longer that took.
 	RedisBack, ProgramBack time.Duration

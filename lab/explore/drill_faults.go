@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"time"
 
-	"redislab/lab"
 	"redislab/lab/base/lists"
+	"redislab/lab/commands"
 	"redislab/lab/internal/clients/traffic"
 	"redislab/lab/internal/faults/fault"
 	"redislab/lab/say"
@@ -76,7 +76,7 @@ func planAct(act fault.Act, c planContext, habits []traffic.Habit) Strike {
 	case string(Reshard):
 		return planMoveAll(c, habits)
 	}
-	command, _ := lab.LookupCommand(act.Verb)
+	command, _ := commands.Lookup(act.Verb)
 	node := cmp.Or(c.target.ID, "*")
 	return c.strikeTarget(act.Verb+" "+node, command.UndoFor(node))
 }

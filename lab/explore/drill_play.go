@@ -173,7 +173,7 @@ func (r *Run) observeDrill(ctx context.Context) {
 			disturbedAt = now
 		}
 		if polls%pollsPerJudgement == 0 {
-			d.judge(log, drillMoment{now: now, faultAt: struck.at, disturbedAt: disturbedAt, redis: state, speed: l.Speed()})
+			d.judge(log, drillMoment{now: now, faultAt: struck.at, disturbedAt: disturbedAt, redis: state, speed: l.Parts().Fleet.Life.Speed()})
 		}
 	}
 	r.explainDrill(ctx, now)

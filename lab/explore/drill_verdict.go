@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"redislab/lab"
 	"redislab/lab/base/lists"
+	"redislab/lab/commands"
 	"redislab/lab/internal/clients/traffic"
 	"redislab/lab/say"
 	"redislab/lab/verdict"
@@ -178,7 +178,7 @@ func (d *drillRun) explain(log *traffic.Log, origin, faultAt, now time.Time) {
 // result returns the row, corrected by how the run has ended.
 func (d *drillRun) result(o Outcome, err error) DrillRow {
 	row, struck := d.row, d.struck.Load()
-	row.Lines = append(lists.Map(d.before.Begin, func(line string) lab.TypedLine { return lab.TypedLine{Line: line} }), o.Lines...)
+	row.Lines = append(lists.Map(d.before.Begin, func(line string) commands.TypedLine { return commands.TypedLine{Line: line} }), o.Lines...)
 	row.Output = shortenOutput(o.Output)
 	missing := d.routine.missingFrom(d.habits)
 	maxDelay := cmp.Or(d.MaxDelay, d.Timeout+2*steadyTime) // a row that waits for the control may outlast its timeout

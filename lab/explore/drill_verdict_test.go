@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"redislab/lab"
+	"redislab/lab/commands"
 	"redislab/lab/internal/faults/fault"
 	"redislab/lab/internal/faults/faultlog"
 	"redislab/lab/say"
@@ -30,7 +31,7 @@ func TestRowNeedsAFaultThatHasStruck(t *testing.T) {
 		d.row = DrillRow{Verdict: verdict.Passed, Watched: []say.Text{{En: "INCR"}}}
 		d.isFinal, d.whyEmpty = true, whyEmpty(c.record)
 		d.struck.Store(&drillStrike{lines: 1})
-		row := d.result(Outcome{Lines: []lab.TypedLine{{Line: empty.Line}}}, nil)
+		row := d.result(Outcome{Lines: []commands.TypedLine{{Line: empty.Line}}}, nil)
 		if row.Verdict != c.want || slices.Contains(row.Codes, "empty-fault") != (c.want == verdict.NotJudged) {
 			t.Errorf("%s: got %s %v, want %s", name, row.Verdict, row.Codes, c.want)
 		}

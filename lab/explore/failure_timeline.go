@@ -9,6 +9,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/base/lists"
+	"redislab/lab/commands"
 	"redislab/lab/internal/clients/story"
 	"redislab/lab/internal/clients/traffic"
 	"redislab/lab/say"
@@ -19,7 +20,7 @@ import (
 // runRecord is what a story is made from.
 type runRecord struct {
 	topology      lab.Topology
-	lines         []lab.TypedLine
+	lines         []commands.TypedLine
 	events        []timedEvent
 	lastView      view.View
 	commands      []*recordedCommand
@@ -45,7 +46,7 @@ func (r *Run) buildRecord(events []view.Event) runRecord {
 	rec.traffic, rec.origin = r.watch.traffic, r.labStartedAt
 	for _, e := range events {
 		rec.events = append(rec.events, timedEvent{e, e.At.Sub(r.labStartedAt)})
-		if e.Kind == lab.EventNewIP {
+		if e.Kind == view.EventNewIP {
 			rec.nodeIDsByAddr[e.Fields["old"]] = e.Node
 		}
 	}
@@ -83,7 +84,7 @@ func (r runRecord) scenarioEntries() (lines []Entry) {
 
 // firstFaultAt returns the time of the scenario's first fault, or 0 if it has none.
 func (r runRecord) firstFaultAt() time.Duration {
-	return lists.First(r.lines, lab.TypedLine.IsFault).At
+	return lists.First(r.lines, commands.TypedLine.IsFault).At
 }
 
 func (r runRecord) nodeNameAt(addr string) string { return cmp.Or(r.nodeIDsByAddr[addr], addr) }

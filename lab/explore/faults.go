@@ -11,6 +11,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/base/lists"
+	"redislab/lab/commands"
 	"redislab/lab/internal/faults/fault"
 	"redislab/lab/view"
 )
@@ -60,7 +61,7 @@ type faultKind struct {
 // faultKinds completes the lists from the table of commands. A fault that only the table has comes last, and a search has it if asked.
 func faultKinds() []faultKind {
 	kinds := append(basicFaultKinds(), deploymentFaultKinds()...)
-	for _, c := range lab.Commands() {
+	for _, c := range commands.All() {
 		if c.Search.Weight == 0 {
 			continue
 		}
@@ -142,7 +143,7 @@ func (s planContext) strikeTarget(begin string, end ...string) Strike {
 
 // strikeWith returns a strike that applies a command to the target and undoes it, as the table of commands says.
 func (s planContext) strikeWith(command Fault) Strike {
-	c, _ := lab.LookupCommand(string(command))
+	c, _ := commands.Lookup(string(command))
 	line := c.Name + " " + s.target.ID
 	if c.Search.Endings != nil {
 		line += " " + pickRandom(s.rand, c.Search.Endings...)

@@ -7,6 +7,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/backend"
+	"redislab/lab/commands"
 	"redislab/lab/say"
 )
 
@@ -102,11 +103,11 @@ type Outcome struct {
 	Verdict    Verdict `json:",omitempty"`
 	Output     string  `json:",omitempty"` // what the test has logged
 	Profile    Profile
-	Strikes    []Strike        `json:",omitempty"`
-	Lines      []lab.TypedLine `json:",omitempty"` // what was done to the lab
-	Lasted     time.Duration   // in simulated time
-	Features   []string        `json:",omitempty"` // the states that the run has reached
-	Digest     uint64          // of all events and commands with their times: equal for runs that went the same way
+	Strikes    []Strike             `json:",omitempty"`
+	Lines      []commands.TypedLine `json:",omitempty"` // what was done to the lab
+	Lasted     time.Duration        // in simulated time
+	Features   []string             `json:",omitempty"` // the states that the run has reached
+	Digest     uint64               // of all events and commands with their times: equal for runs that went the same way
 	Story      Story
 	Moments    []CommandMoment `json:",omitempty"` // only of the run without faults
 	Slips      []Slip          `json:",omitempty"` // likewise
@@ -117,7 +118,7 @@ type Outcome struct {
 	Violation  string          `json:",omitempty"` // the rule of the first ready-made check that failed, such as "lost-write"
 
 	SkippedSilence bool `json:",omitempty"` // a client got an error at once from a sentinel that was silent
-	SoftenedDials  int  `json:",omitempty"` // see lab.Lab.SoftenedDials
+	SoftenedDials  int  `json:",omitempty"` // see clients.Part.SoftenedDials
 
 	Softenings []lab.Softening `json:",omitempty"` // see lab.Lab.Softenings
 

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/commands"
 	"redislab/lab/internal/clients/story"
 	"redislab/lab/say"
 	"redislab/lab/view"
@@ -37,7 +38,7 @@ const (
 )
 
 func (p *faultPlayer) play(ctx context.Context) error {
-	events, cancel := p.lab.Subscribe()
+	events, cancel := p.lab.Parts().Fleet.Subscribe()
 	defer cancel()
 	p.events = events
 	strikes := p.job.Strikes
@@ -138,14 +139,14 @@ func (p *faultPlayer) awaitTimeOrMoment(ctx context.Context, until time.Duration
 		if len(p.events) == 0 && until <= p.elapsed() {
 			break
 		}
-		timer.Reset(time.Duration(float64(next-p.elapsed()) / p.lab.Speed()))
+		timer.Reset(time.Duration(float64(next-p.elapsed()) / p.lab.Parts().Fleet.Life.Speed()))
 		select {
 		case <-ctx.Done():
 		case <-timer.C:
 		case node := <-wrote:
 			return node, true
 		case e := <-p.events:
-			p.isSettling = p.isSettling || e.Kind == lab.EventSettling
+			p.isSettling = p.isSettling || e.Kind == view.EventSettling
 			p.awaitsRecovery = p.awaitsRecovery || e.Kind == view.EventAwaitingRecovery
 			if story.IsPromotion(e) {
 				p.lastPromotionAt = e.At.Sub(p.labStartedAt)
@@ -232,7 +233,7 @@ func (p *faultPlayer) activate(s Strike) {
 
 // hasRecovered reports whether the lab is ready, and stays so: sentinels go on with a failover even if the master is back.
 func hasRecovered(l *lab.Lab, v view.View) bool {
-	return len(view.FailingOver(v)) == 0 && len(view.Unmet(l.Ready())) == 0
+	return len(view.FailingOver(v)) == 0 && len(view.Unmet(l.Parts().Launch.Conditions())) == 0
 }
 
 // repairNextFault ends the fault that is due first.
@@ -266,7 +267,7 @@ func (p *faultPlayer) isReplaced(s Strike, v view.View) bool {
 // playLine plays a line, as a scenario does. It reports false for a line that fails or is refused, and leaves that out of the
 // record: Settle repairs what remains.
 func (p *faultPlayer) playLine(ctx context.Context, text string) bool {
-	line := lab.TypedLine{At: p.scenarioTime(), Line: text}
+	line := commands.TypedLine{At: p.scenarioTime(), Line: text}
 	if node, rest, _ := strings.Cut(text, " "); strings.HasPrefix(node, "@") {
 		line.Node, line.Line = node[1:], rest
 	}
@@ -276,7 +277,7 @@ func (p *faultPlayer) playLine(ctx context.Context, text string) bool {
 	p.mu.Unlock()
 	p.onProgress(snapshot)
 	refusals := len(p.lab.Refusals())
-	err := (lab.Scenario{Lines: []lab.TypedLine{line}}).Play(ctx, p.lab)
+	err := (lab.Scenario{Lines: []commands.TypedLine{line}}).Play(ctx, p.lab)
 	if all := p.lab.Refusals(); len(all) > refusals {
 		err = fmt.Errorf("%s: %s", text, all[refusals].Reply)
 	}

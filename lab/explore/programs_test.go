@@ -209,7 +209,7 @@ func replay(t *testing.T, scenario string, body func(*testing.T, *lab.Lab)) {
 // Some libraries spin until their writer has returned, so a request must take its time after Write.
 func TestRequestTakesTimeAfterWrite(t *testing.T) {
 	replay(t, "topology single\n", func(t *testing.T, l *lab.Lab) {
-		c, err := l.Dial(t.Context(), lab.ClientEnd, l.Master(t).Addr())
+		c, err := l.Parts().Clients.Dial(t.Context(), lab.ClientEnd, l.Master(t).Addr())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -258,7 +258,7 @@ func TestSearchPausesAndCutsSentinels(t *testing.T) {
 				for range 20 {
 					c.Incr(t.Context(), "k")
 					time.Sleep(roundInterval)
-					if slices.ContainsFunc(l.Sentinels(), func(n *lab.Node) bool { return l.IsSilent(lab.ClientEnd, n.Addr()) }) {
+					if slices.ContainsFunc(l.Sentinels(), func(n *lab.Node) bool { return l.Parts().Fleet.IsSilent(lab.ClientEnd, n.Addr()) }) {
 						t.Fatal("a sentinel is silent")
 					}
 				}

@@ -47,7 +47,7 @@ func (r *Run) startAtFirstCommand(l *lab.Lab, start func()) {
 			if r.realTime.onStart != nil {
 				r.realTime.onStart()
 			}
-			l.RestartTimeline()
+			l.Parts().Commands.RestartTimeline()
 			r.attach(l)
 			start()
 		})

@@ -15,6 +15,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/backend"
+	"redislab/lab/backend/owner"
 	"redislab/lab/view"
 )
 
@@ -89,7 +90,7 @@ func (r *Run) Begin(l *lab.Lab) error {
 			return nil
 		})
 	}
-	if strings.Contains(filepath.Base(l.Dir()), lab.Owner()) {
+	if strings.Contains(filepath.Base(l.Dir()), owner.ProcessTag()) {
 		r.outcome.Folder = l.Dir()
 		r.onProgress(r.outcome)
 	}
@@ -146,10 +147,10 @@ func (r *Run) end(failure string) Outcome {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	o := r.outcome
-	o.Lasted, o.Delay, o.SoftenedDials = lasted, delay, r.lab.SoftenedDials()
+	o.Lasted, o.Delay, o.SoftenedDials = lasted, delay, r.lab.Parts().Clients.SoftenedDials()
 	o.Softenings = slices.Concat(r.lab.Softenings(), o.Softenings)
 	o.Profile = Profile{Lasts: o.Lasted - r.programStart, Clients: slices.Sorted(maps.Keys(r.profile.clients)), Commands: slices.Sorted(maps.Keys(r.profile.commands))}
-	if i := slices.IndexFunc(events, func(e view.Event) bool { return e.Kind == lab.EventSettling }); i >= 0 {
+	if i := slices.IndexFunc(events, func(e view.Event) bool { return e.Kind == view.EventSettling }); i >= 0 {
 		o.Profile.Lasts, o.Profile.Settles = events[i].At.Sub(r.labStartedAt)-r.programStart, true
 	}
 	if i := slices.IndexFunc(events, func(e view.Event) bool { return e.Kind == view.EventAwaitingRecovery }); i >= 0 {

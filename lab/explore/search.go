@@ -10,6 +10,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/check"
+	"redislab/lab/commands"
 	"redislab/lab/say"
 )
 
@@ -191,7 +192,7 @@ func (s searcher) checkBaseline(baseline Outcome, err error) error {
 const confirmReplayCount = 20
 
 // withRepairs returns the lines that were played, and the repairs that were still due when the run ended. A corrected program may wait for those.
-func (o Outcome) withRepairs() []lab.TypedLine {
+func (o Outcome) withRepairs() []commands.TypedLine {
 	lines, ended := slices.Clone(o.Lines), o.Lasted
 	if len(lines) > 0 {
 		ended = max(ended, lines[len(lines)-1].At)
@@ -199,11 +200,11 @@ func (o Outcome) withRepairs() []lab.TypedLine {
 	for _, s := range o.Strikes {
 		for _, line := range s.End {
 			if s.endTime() > ended && !strings.HasPrefix(line, "wipe ") {
-				lines = append(lines, lab.TypedLine{At: s.endTime(), Line: line})
+				lines = append(lines, commands.TypedLine{At: s.endTime(), Line: line})
 			}
 		}
 	}
-	slices.SortStableFunc(lines, func(a, b lab.TypedLine) int { return cmp.Compare(a.At, b.At) })
+	slices.SortStableFunc(lines, func(a, b commands.TypedLine) int { return cmp.Compare(a.At, b.At) })
 	return lines
 }
 

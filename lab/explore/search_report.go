@@ -9,6 +9,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/base/lists"
 	"redislab/lab/base/secret"
+	"redislab/lab/commands"
 	"redislab/lab/internal/clients/adopt"
 	"redislab/lab/internal/runtime/caller"
 	"redislab/lab/say"
@@ -193,7 +194,7 @@ func (r Report) describeSchedules() say.Text {
 
 // File returns the scenario of the report's failure as the text of a file.
 func (r Report) File() string {
-	return fmt.Sprintf("%s with seed %d and budget %s.\n%s", lab.SearchHeader, r.Seed, r.Budget, r.Failure.scenarioText())
+	return fmt.Sprintf("%s with seed %d and budget %s.\n%s", commands.SearchHeader, r.Seed, r.Budget, r.Failure.scenarioText())
 }
 
 func (f *Failure) scenarioText() string {
@@ -204,7 +205,7 @@ func (f *Failure) scenarioText() string {
 }
 
 // IsFound reports whether the text of a scenario comes from [Report.File].
-func IsFound(text string) bool { return strings.Contains(text, lab.SearchHeader) }
+func IsFound(text string) bool { return strings.Contains(text, commands.SearchHeader) }
 
 // In describes the failure in a language: what the test said, the scenario, and its story.
 func (f *Failure) In(l say.Lang) string {

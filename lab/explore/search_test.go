@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/commands"
 )
 
 // fakePlayer returns a player without labs. A run fails if fails says so about its lines.
@@ -24,7 +25,7 @@ func fakePlayer(fails func(lines string) bool) Player {
 			o.Features = append(o.Features, fmt.Sprint(s.Fault, s.Target, s.Moment))
 		}
 		for _, s := range o.Strikes {
-			o.Lines = append(o.Lines, lab.TypedLine{At: s.At, Line: s.Begin[0]})
+			o.Lines = append(o.Lines, commands.TypedLine{At: s.At, Line: s.Begin[0]})
 		}
 		if fails(job.Scenario + lab.Scenario{Lines: o.Lines}.String()) {
 			o.Verdict = Failed
@@ -106,7 +107,7 @@ func TestFailureIsMinimized(t *testing.T) {
 		t.Fatalf("got %v, %v; want a failure", r.Summary(), err)
 	}
 	lines := r.Failure.Scenario.Lines
-	if len(lines) != 3 || r.Failure.Repeated != confirmReplayCount || slices.ContainsFunc(lines, func(l lab.TypedLine) bool { return l.At%time.Second != 0 }) {
+	if len(lines) != 3 || r.Failure.Repeated != confirmReplayCount || slices.ContainsFunc(lines, func(l commands.TypedLine) bool { return l.At%time.Second != 0 }) {
 		t.Errorf("want 3 lines at whole seconds that fail in every replay, got:\n%s", r.Failure.In("en"))
 	}
 }

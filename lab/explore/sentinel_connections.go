@@ -35,7 +35,7 @@ func (r *Run) dialSentinel(
 		return dial(ctx, from, addr)
 	}
 	skipsSilence := func() bool {
-		if !r.lab.IsSilent(from, addr) || adopt.CallerCanWait(ctx) { // the client may have been adopted since the dial
+		if !r.lab.Parts().Fleet.IsSilent(from, addr) || adopt.CallerCanWait(ctx) { // the client may have been adopted since the dial
 			return false
 		}
 		r.mu.Lock()

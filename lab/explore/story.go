@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/lab"
 	"redislab/lab/base/lists"
 	"redislab/lab/internal/clients/history"
 	"redislab/lab/say"
@@ -109,7 +108,7 @@ func (r runRecord) endsAtAnError() bool {
 		return false
 	}
 	last := r.clientErrors[len(r.clientErrors)-1].at
-	isWaiting := func(e timedEvent) bool { return e.Kind == lab.EventSettling || e.Kind == view.EventAwaitingRecovery }
+	isWaiting := func(e timedEvent) bool { return e.Kind == view.EventSettling || e.Kind == view.EventAwaitingRecovery }
 	return r.firstEventAfter(last, isWaiting) == nil && !slices.ContainsFunc(r.commands, func(k *recordedCommand) bool { return k.at > last && k.isAnswered })
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/check"
+	"redislab/lab/commands"
 	"redislab/lab/explore"
 	"redislab/lab/inproc"
 	"redislab/lab/proc"
@@ -149,7 +150,7 @@ func TestReplayOnRealRedis(t *testing.T) {
 	}
 	defer b.Close()
 	s, _ := lab.ParseScenario("topology single\n1s kill node-1\n1h fill-disk node-1")
-	if err := s.CheckBackend(b); err == nil || !strings.Contains(err.Error(), "line 3") {
+	if err := commands.Scenario(s).CheckBackend(b); err == nil || !strings.Contains(err.Error(), "line 3") {
 		t.Errorf("CheckBackend = %v, want an error for line 3", err)
 	}
 }

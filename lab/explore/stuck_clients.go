@@ -22,7 +22,7 @@ func (r runRecord) findStuckClient(commandFilter) *finding {
 		return nil
 	}
 	isReported := r.violation.Rule == history.NoAnswer || r.violation.Rule == history.Hang
-	settling := r.firstEventAfter(0, func(e timedEvent) bool { return e.Kind == lab.EventSettling })
+	settling := r.firstEventAfter(0, func(e timedEvent) bool { return e.Kind == view.EventSettling })
 	times := []time.Time{r.violation.at}
 	if !isReported {
 		times = []time.Time{r.origin.Add(r.lasted - stateInterval)} // before the test closes its clients
@@ -92,7 +92,7 @@ func (r runRecord) activityFacts() (facts []say.Text) {
 		return nil
 	}
 	faultAt, at := r.origin.Add(r.lines[0].At), r.origin.Add(r.lasted-stateInterval) // before the test closes its clients
-	if settling := r.firstEventAfter(0, func(e timedEvent) bool { return e.Kind == lab.EventSettling }); settling != nil {
+	if settling := r.firstEventAfter(0, func(e timedEvent) bool { return e.Kind == view.EventSettling }); settling != nil {
 		at = settling.At // before the repair cures them
 	}
 	if r.violation.Rule == history.NoAnswer || r.violation.Rule == history.Hang {

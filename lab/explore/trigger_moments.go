@@ -1,7 +1,6 @@
 package explore
 
 import (
-	"redislab/lab"
 	"redislab/lab/internal/clients/story"
 	"redislab/lab/view"
 	"redislab/node/redis/event"
@@ -39,7 +38,7 @@ func momentOf(e view.Event) Moment {
 		return momentPromotion
 	case e.Kind == event.FullSync, e.Kind == event.Continue:
 		return momentSyncStart
-	case e.Kind == lab.EventStarted:
+	case e.Kind == view.EventStarted:
 		return momentNodeRestart
 	}
 	return ""

@@ -94,7 +94,7 @@ func stateOf(ctx context.Context, l *lab.Lab) (s traffic.State) {
 	s.Masters, s.Missing = v.Serving(l.Topology().Groups())
 	for _, n := range v.Nodes {
 		s.IsLate = s.IsLate || n.State == view.StateUp && n.Silent
-		if node := l.Node(n.ID); node != nil && node.IsPoweredOff() {
+		if node := l.Node(n.ID); node != nil && node.Part().IsPoweredOff() {
 			s.Off = append(s.Off, n.ID)
 		}
 		if n.State != view.StateUp {
@@ -193,7 +193,7 @@ func (r *Run) isExcused(ctx context.Context, l *lab.Lab, mayWaitForRedis bool) b
 		return true
 	case !mayWaitForRedis:
 		return false
-	case slices.ContainsFunc(l.Events(), func(e view.Event) bool { return e.Kind == lab.EventSettling }):
+	case slices.ContainsFunc(l.Events(), func(e view.Event) bool { return e.Kind == view.EventSettling }):
 		return !hasRecovered(l, l.View(ctx))
 	}
 	return len(stateOf(ctx, l).Missing) > 0

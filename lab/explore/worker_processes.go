@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"redislab/lab"
+	"redislab/lab/backend/owner"
 	"redislab/lab/internal/runtime/simtime"
 )
 
@@ -38,7 +38,7 @@ func Serve(run func(job Job, progress func(Outcome)) Outcome) {
 		fmt.Printf("%s%s\n", reportLinePrefix, text)
 	}
 	defer exitWithParent()()
-	fmt.Printf("%s%s %s\n", helloLinePrefix, lab.Owner(), os.TempDir())
+	fmt.Printf("%s%s %s\n", helloLinePrefix, owner.ProcessTag(), os.TempDir())
 	// No goroutine reads ahead: on a worker's single core, a read that waits holds up the schedule for up to 10 ms.
 	for in := json.NewDecoder(os.Stdin); ; {
 		var job Job
@@ -90,14 +90,14 @@ type worker struct {
 	stdin  io.WriteCloser
 	stdout *bufio.Reader
 
-	tempDir, owner string // where its labs have their folders, and its lab.Owner; known from its first line
+	tempDir, owner string // where its labs have their folders, and its owner.ProcessTag; known from its first line
 	isSpent        bool   // it is replaced after this job
 }
 
 // removeLeftovers removes the folders of a worker that has ended within a job.
 func (w *worker) removeLeftovers() {
 	if w.owner != "" {
-		lab.RemoveLeftovers(w.tempDir, w.owner)
+		owner.RemoveLeftovers(w.tempDir, w.owner)
 	}
 }
 

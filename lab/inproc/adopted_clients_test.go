@@ -188,7 +188,7 @@ func TestFaultDuringASubscribersHandshake(t *testing.T) {
 		inproc.Simulate(t, lab.Single(), func(t *testing.T, l *lab.Lab) {
 			var dials atomic.Int32
 			dial := func(ctx context.Context, _, addr string) (net.Conn, error) {
-				conn, err := l.Dial(ctx, "client", addr)
+				conn, err := l.Parts().Clients.Dial(ctx, "client", addr)
 				if dials.Add(1) == 2 {
 					play(t, l, fault)
 				}

@@ -163,7 +163,7 @@ func TestAtomicMove(t *testing.T) {
 		}
 		m.awaitJob(m.targetReplica, "success", "")
 		m.checkOwner(true)
-		asks, _ := m.source.Errors(m.t.Context(), "ASK")
+		asks, _ := m.l.Parts().Clients.Errors(m.t.Context(), m.source.Part(), "ASK")
 		if size, ttl := m.do(m.target, "LLEN", "{b}list"), m.target.TTL("{b}1"); asks != 0 || size != int64(101) || ttl <= 0 {
 			m.t.Errorf("%d ASK, LLEN %v, TTL %v; want 0, 101 and an expiry", asks, size, ttl)
 		}

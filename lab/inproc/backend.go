@@ -11,7 +11,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/backend/netfault"
 	"redislab/lab/base/clock"
@@ -21,6 +20,7 @@ import (
 	"redislab/lab/view"
 	"redislab/lab/view/rule"
 	"redislab/node"
+	"redislab/node/base/process"
 	"redislab/node/engine/persist"
 	"redislab/node/redis/version"
 )
@@ -112,7 +112,7 @@ func (b *Backend) Name() string {
 }
 
 // hasShell looks only once, since the lab asks for the capabilities at every dial.
-var hasShell = sync.OnceValue(lab.HasShell)
+var hasShell = sync.OnceValue(process.HasShell)
 
 // Capabilities implements lab.Backend.
 func (b *Backend) Capabilities() backend.Capabilities {

@@ -91,7 +91,7 @@ func TestNoClientConnectsWhileTheLabCloses(t *testing.T) {
 		b := &closeSignalBackend{Backend: sim, FaultPlane: sim.Faults()}
 		l := lab.Run(t, lab.Single(), b)
 		var err error
-		b.onClose = func() { _, err = l.Dial(t.Context(), lab.ClientEnd, l.MustNode("node-1").Addr()) }
+		b.onClose = func() { _, err = l.Parts().Clients.Dial(t.Context(), lab.ClientEnd, l.MustNode("node-1").Addr()) }
 		l.Close()
 		if !errors.Is(err, lab.ErrClosed) {
 			t.Errorf("got %v, want %v", err, lab.ErrClosed)

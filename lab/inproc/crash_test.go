@@ -110,7 +110,7 @@ func crashReport(l *lab.Lab) (report string) {
 // if n is node-1.
 func triggerCrash(t *testing.T, l *lab.Lab, n *lab.Node, commands string) {
 	t.Helper()
-	events, cancel := l.Subscribe()
+	events, cancel := l.Parts().Fleet.Subscribe()
 	defer cancel()
 	client := l.MustNode("node-1").Client().Conn()
 	defer client.Close()
@@ -118,7 +118,7 @@ func triggerCrash(t *testing.T, l *lab.Lab, n *lab.Node, commands string) {
 		_ = client.Process(t.Context(), redis.NewCmd(t.Context(), commandArgs(command)...)) // the last one may have no answer
 	}
 	for e := range events {
-		if e.Kind == lab.EventExited && e.Node == n.ID() {
+		if e.Kind == view.EventExited && e.Node == n.ID() {
 			break
 		}
 	}

@@ -9,6 +9,8 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/internal/part/clients"
+	"redislab/lab/view"
 	"redislab/node/redis/event"
 )
 
@@ -36,8 +38,8 @@ func wantAbout(t *testing.T, what string, got, want time.Duration) {
 func wantDataSets(t *testing.T, l *lab.Lab, want ...int64) {
 	t.Helper()
 	for i, size := range want {
-		if n := l.Nodes()[i]; n.DataSet() != size {
-			t.Errorf("%s stands for %d bytes, want %d", n.ID(), n.DataSet(), size)
+		if n := l.Nodes()[i]; n.Part().DataSet() != size {
+			t.Errorf("%s stands for %d bytes, want %d", n.ID(), n.Part().DataSet(), size)
 		}
 	}
 }
@@ -64,7 +66,7 @@ func TestFullSyncOfDataSetTakesItsTime(t *testing.T) {
 				wantAbout(t, "the transfer", received.Sub(began), transfer)
 				wantAbout(t, "the load", timeOfLast(t, l, "node-2", event.LinkUp).Sub(received), 20*loadTimePerGB)
 				wantDataSets(t, l, 20*gb, 20*gb)
-				if !l.MustNode("node-2").Exists(lab.FillerKey) {
+				if !l.MustNode("node-2").Exists(clients.FillerKey) {
 					t.Error("the replica lacks the master's key")
 				}
 			})
@@ -81,7 +83,7 @@ func TestRestartLoadsDataSet(t *testing.T) {
 					t.Errorf("DBSIZE after the restart: %v, want LOADING", err)
 				}
 				mustDo(t, l, "kill node-1", "restart node-1", "wait 1s", "restart node-1", "wait-ready")
-				wantAbout(t, "the load", timeOfLast(t, l, "node-1", event.Ready).Sub(timeOfLast(t, l, "node-1", lab.EventStarted)), 4*loadTimePerGB)
+				wantAbout(t, "the load", timeOfLast(t, l, "node-1", event.Ready).Sub(timeOfLast(t, l, "node-1", view.EventStarted)), 4*loadTimePerGB)
 				wantDataSets(t, l, 4*gb)
 			})
 		})
@@ -140,7 +142,7 @@ func TestPausedReplicaStopsTransferOfDataSet(t *testing.T) {
 func TestLargeWritesOverflowReplicaBuffer(t *testing.T) {
 	simulateText(t, `one-to-one dataset=2gb client-output-buffer-limit="replica 4mb 0 0"`, func(t *testing.T, l *lab.Lab) {
 		mustDo(t, l, "kill node-2", "wipe node-2", "restart node-2", "load writes 2 256kb", "wait 10s")
-		wantAbout(t, "the overflow", timeOfLast(t, l, "node-1", event.ReplicaGone).Sub(timeOfLast(t, l, "node-2", lab.EventStarted)), 8*time.Second)
+		wantAbout(t, "the overflow", timeOfLast(t, l, "node-1", event.ReplicaGone).Sub(timeOfLast(t, l, "node-2", view.EventStarted)), 8*time.Second)
 	})
 }
 
@@ -164,7 +166,7 @@ func TestMomentKeepsDataSetWithoutLoading(t *testing.T) {
 		if link := second.View(t.Context()).Node("node-2").LinkStatus; link != "up" {
 			t.Errorf("the replica's link is %s, want up", link)
 		}
-		if !second.MustNode("node-3").IsPoweredOff() {
+		if !second.MustNode("node-3").Part().IsPoweredOff() {
 			t.Error("node-3 has power again")
 		}
 	})

@@ -120,7 +120,7 @@ func TestIgnoredErrorsFailTheTest(t *testing.T) {
 		l.Advance(-time.Hour)
 		l.Delay("master", "client-near", time.Millisecond)
 		l.Delay("master", "client-naer", time.Millisecond)
-		if c, err := l.Dial(t.Context(), "client-near", l.Master(t).Addr()); err != nil || c.Close() != nil {
+		if c, err := l.Parts().Clients.Dial(t.Context(), "client-near", l.Master(t).Addr()); err != nil || c.Close() != nil {
 			t.Errorf("dialling and closing: %v, want no error", err)
 		}
 		told := r.runCleanups()

@@ -18,8 +18,8 @@ func TestDataSetCountsAgainstMaxmemory(t *testing.T) {
 				return
 			}
 			n.Check(t, "k", "2")
-			if info, _ := n.Info(t.Context(), "stats"); n.DataSet() < 8<<20 || n.DataSet() > 10<<20 || info["evicted_keys"] == "0" {
-				t.Errorf("%d bytes are left after %s evictions, want nearly 10mb", n.DataSet(), info["evicted_keys"])
+			if info, _ := n.Info(t.Context(), "stats"); n.Part().DataSet() < 8<<20 || n.Part().DataSet() > 10<<20 || info["evicted_keys"] == "0" {
+				t.Errorf("%d bytes are left after %s evictions, want nearly 10mb", n.Part().DataSet(), info["evicted_keys"])
 			}
 		})
 	}

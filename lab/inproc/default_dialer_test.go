@@ -147,7 +147,7 @@ func TestReconnectOverASlowLinkIsReported(t *testing.T) {
 		testkit.Equal(t, "softenings on a healthy link", len(l.Softenings()), 0)
 		testkit.Must(t, l.Delay(lab.ClientEnd, n.ID(), 50*time.Millisecond))
 		reconnect()
-		testkit.Equal(t, "softened dials", l.SoftenedDials(), 0)
+		testkit.Equal(t, "softened dials", l.Parts().Clients.SoftenedDials(), 0)
 	})
 	testkit.Match(t, "log", test.text, "the lab has softened a fault. A reconnect over a slow or lossy link …")
 }

@@ -17,7 +17,7 @@ func TestResetOfAnIdleConnectionIsASoftenedFault(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			simulateText(t, "single", func(t *testing.T, l *lab.Lab) {
-				conn, err := l.Dial(t.Context(), lab.ClientEnd, l.Master(t).Addr())
+				conn, err := l.Parts().Clients.Dial(t.Context(), lab.ClientEnd, l.Master(t).Addr())
 				testkit.Must(t, err)
 				mustDo(t, l, "wait 1s", "power-off node-1")
 				_, err = io.WriteString(conn, c.request)

@@ -27,7 +27,7 @@ func wantNewConnections(t *testing.T, l *lab.Lab, want ...string) {
 	t.Helper()
 	var got []string
 	for range want {
-		got = append(got, nodeBehind(t, l, l.EndpointClient()))
+		got = append(got, nodeBehind(t, l, l.NewObserver().EndpointClient()))
 	}
 	if slices.Sort(got); !slices.Equal(got, want) {
 		t.Errorf("new connections reach %q, want %q", got, want)
@@ -37,7 +37,7 @@ func wantNewConnections(t *testing.T, l *lab.Lab, want ...string) {
 func TestEndpointFollowsTheMaster(t *testing.T) {
 	for connections, wantOld := range map[string]string{"keep": "node-1", "close": "node-2"} {
 		simulateText(t, "sentinel:3,1 down-after-milliseconds=1500 endpoint=master endpoint-delay=5s endpoint-connections="+connections, func(t *testing.T, l *lab.Lab) {
-			old := l.EndpointClient()
+			old := l.NewObserver().EndpointClient()
 			nodeBehind(t, l, old)
 			mustDo(t, l, "isolate node-1", "wait-failover", "wait 3s")
 			wantNewConnections(t, l, "node-1")

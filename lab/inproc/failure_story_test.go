@@ -149,7 +149,7 @@ func TestStoryHasEveryRoute(t *testing.T) {
 		got := storyOf(t, lab.Single().With(lab.Set("endpoint", "master")), func(t *testing.T, l *lab.Lab) {
 			n := l.Master(t)
 			port := ":" + strconv.Itoa(n.Port())
-			for key, addr := range map[string]string{"a": "localhost" + port, "b": n.HostName() + port, "c": l.EndpointAddr()} {
+			for key, addr := range map[string]string{"a": "localhost" + port, "b": n.Part().HostName() + port, "c": l.EndpointAddr()} {
 				c := redis.NewClient(&redis.Options{Addr: addr, Dialer: l.Dialer("client")})
 				l.Adopt(c)
 				c.Get(t.Context(), key)
@@ -178,8 +178,8 @@ func TestRecordingShowsTheFailover(t *testing.T) {
 	testkit.Must(t, err)
 	testkit.Must(t, json.Unmarshal(text, &recording))
 	frames, story := recording.Frames, recording.Story
-	testkit.Equal(t, "its role at first", frames[0].Node(newMaster).Role, lab.Replica)
-	testkit.Equal(t, "its role at last", frames[len(frames)-1].Node(newMaster).Role, lab.Master)
+	testkit.Equal(t, "its role at first", frames[0].Node(newMaster).Role, view.Replica)
+	testkit.Equal(t, "its role at last", frames[len(frames)-1].Node(newMaster).Role, view.Master)
 	testkit.Equal(t, "first line", story[0].Text.En, "▶ node-1 killed")
 	isOrder := func(line view.StoryLine) bool { return line.Key == "order:7" && line.Node == newMaster }
 	testkit.Equal(t, "the order has a line", slices.ContainsFunc(story, isOrder), true)

@@ -15,7 +15,7 @@ func TestViewNamesTheNodeOfARedirectWithoutHost(t *testing.T) {
 		if !ok {
 			t.Fatal("node-1 didn't redirect")
 		}
-		l.Redirected(r)
+		l.Parts().Clients.Redirected(r)
 		if got := l.View(t.Context()).Redirects; len(got) != 1 || got[0].To != "node-3" {
 			t.Errorf("redirects = %+v, want one to node-3", got)
 		}

@@ -128,7 +128,7 @@ func (c interruptedMove) repair(t *testing.T, l *lab.Lab) {
 		}
 	}
 	for _, n := range view.ClusterNodes(v) {
-		if n.Role == lab.Master && !strings.Contains(c.faults, "isolate "+n.ID) && (!n.Cluster.OK || len(n.Cluster.Open) > 0) {
+		if n.Role == view.Master && !strings.Contains(c.faults, "isolate "+n.ID) && (!n.Cluster.OK || len(n.Cluster.Open) > 0) {
 			t.Errorf("%s: ok = %v, open slots = %v; want true and none", n.ID, n.Cluster.OK, n.Cluster.Open)
 		}
 	}

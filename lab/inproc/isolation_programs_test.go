@@ -47,7 +47,7 @@ func TestProgramsStayInTheLab(t *testing.T) {
 				t.Errorf("%s: got %q, %v; want a refusal", line, out, err)
 			}
 		}
-		if found := fmt.Sprint(l.Shell().Completions("", fill("cat DIR/"))); strings.Contains(found, "hidden") {
+		if found := fmt.Sprint(l.Parts().Commands.Shell().Completions("", fill("cat DIR/"))); strings.Contains(found, "hidden") {
 			t.Errorf("completions are %s, want none from outside", found)
 		}
 	}
@@ -75,7 +75,7 @@ func TestIsolatedNodeRefusesEditedConfig(t *testing.T) {
 			}
 			old, _ := os.ReadFile(n.ConfigFile())
 			for _, c := range []struct{ inFile, option string }{{fill(d), ""}, {"", " --" + fill(d)}} {
-				if err := n.SaveConfig(string(old) + c.inFile); err != nil {
+				if err := l.Parts().Commands.SaveConfig(n.Part(), string(old)+c.inFile); err != nil {
 					t.Fatal(err)
 				}
 				out, err := l.Exec(t.Context(), start+c.option)

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"redislab/lab"
+	"redislab/lab/commands"
+	"redislab/lab/view"
 	"redislab/node/testkit/testset"
 )
 
@@ -26,12 +28,12 @@ func TestRolloutOrder(t *testing.T) {
 	} {
 		simulateText(t, text, func(t *testing.T, l *lab.Lab) {
 			mustDo(t, l, "rollout")
-			during := l.IsRollingOut()
+			during := l.Parts().Faults.IsRollingOut()
 			mustDo(t, l, "wait 20s")
-			if !during || l.IsRollingOut() {
-				t.Errorf("IsRollingOut = %t, then %t", during, l.IsRollingOut())
+			if !during || l.Parts().Faults.IsRollingOut() {
+				t.Errorf("IsRollingOut = %t, then %t", during, l.Parts().Faults.IsRollingOut())
 			}
-			wantEvents(t, l, lab.EventStopped, "", strings.Fields(want)...)
+			wantEvents(t, l, view.EventStopped, "", strings.Fields(want)...)
 		})
 	}
 }
@@ -70,9 +72,9 @@ func TestFailedLivenessSendsSIGTERMFirst(t *testing.T) {
 	simulateText(t, "single orchestrator=kubernetes liveness=2s", func(t *testing.T, l *lab.Lab) {
 		wantWrite(t, l.Master(t), "")
 		mustDo(t, l, "pause node-1", "wait 20s")
-		wantState(t, l, "node-1", lab.StatePaused)
+		wantState(t, l, "node-1", view.StatePaused)
 		mustDo(t, l, "resume node-1", "wait 5s")
-		wantEvents(t, l, lab.EventRestartDue, "", "node-1")
+		wantEvents(t, l, view.EventRestartDue, "", "node-1")
 		l.Master(t).Check(t, "k", "1") // saved at the shutdown
 	})
 }
@@ -89,7 +91,7 @@ func TestUnreadyPodHasNoDNSRecord(t *testing.T) {
 				{"pause a", true}, {"wait 7s", false}, {"reset", true},
 			} {
 				mustDo(t, l, step.command)
-				if _, err := l.LookupHost(t.Context(), "a.lab"); (err == nil) != (step.isReady || published == "yes") {
+				if _, err := l.Parts().Fleet.Names.LookupHost(t.Context(), "a.lab"); (err == nil) != (step.isReady || published == "yes") {
 					t.Errorf("unready-dns=%s, after %s: the look-up returns %v", published, step.command, err)
 				}
 			}
@@ -117,7 +119,7 @@ func TestKubernetesRolloutUnderLoad(t *testing.T) {
 				}
 				mustDo(t, l, "rollout *", "wait-ready 2m")
 				for _, line := range []string{"expect no lost writes", "expect outage under 10s"} {
-					if v := l.Judge(t.Context(), lab.Expectation{Line: line, AtEnd: true}, l.CountWrites); !v.OK {
+					if v := l.Parts().Commands.Judge(t.Context(), commands.Expectation{Line: line, AtEnd: true}, l.CountWrites); !v.OK {
 						t.Errorf("%s: %s", line, v.Seen)
 					}
 				}
@@ -140,7 +142,7 @@ func TestHookThatOnlyRequestsAFailover(t *testing.T) {
 				mustDo(t, l, "load writes 20", "wait 2s", "rollout a", "wait-ready 2m")
 				wantField(t, l.Node("a"), "role", "slave")
 				for line, want := range map[string]bool{"expect outage under 1s": c.isQuick, "expect no lost writes": c.isSafe} {
-					if v := l.Judge(t.Context(), lab.Expectation{Line: line, AtEnd: true}, l.CountWrites); v.OK != want {
+					if v := l.Parts().Commands.Judge(t.Context(), commands.Expectation{Line: line, AtEnd: true}, l.CountWrites); v.OK != want {
 						t.Errorf("%s = %t (%s), want %t", line, v.OK, v.Seen, want)
 					}
 				}

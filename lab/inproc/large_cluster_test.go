@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/commands"
 	"redislab/lab/inproc"
 	"redislab/node/testkit/testset"
 )
@@ -24,7 +25,7 @@ func TestBusLinksNeedNoGoroutines(t *testing.T) {
 func TestLoadOfLargeClusterFindsTheNewMaster(t *testing.T) {
 	testset.All.Only(t)
 	inproc.Simulate(t, lab.Cluster(16, 1, lab.Set("cluster-node-timeout", "2000"), lab.Set("cluster-require-full-coverage", "no")), func(t *testing.T, l *lab.Lab) {
-		if err := l.Load(lab.LoadWrites, lab.ScenarioWritesPerSecond); err != nil {
+		if err := l.Load(lab.LoadWrites, commands.ScenarioWritesPerSecond); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(2 * time.Second)
@@ -40,7 +41,7 @@ func TestLoadOfLargeClusterFindsTheNewMaster(t *testing.T) {
 func TestClusterOf200NodesFailsOverWithin2GB(t *testing.T) {
 	testset.Release.Only(t)
 	inproc.Simulate(t, lab.Cluster(100, 1), func(t *testing.T, l *lab.Lab) {
-		if err := l.Load(lab.LoadWrites, lab.ScenarioWritesPerSecond); err != nil {
+		if err := l.Load(lab.LoadWrites, commands.ScenarioWritesPerSecond); err != nil {
 			t.Fatal(err)
 		}
 		old := l.MasterOf(t, "key")

@@ -111,7 +111,7 @@ func TestNoBorrowerFindsTheOwnersChanges(t *testing.T) {
 			{"@sentinel-2 SENTINEL SET mymaster parallel-syncs 7777", "@sentinel-2 SENTINEL MASTERS", "7777"},
 		} {
 			words := strings.Fields(c.change)
-			n, err := l.FindNode(t.Context(), words[0][1:])
+			n, err := l.Parts().Fleet.FindNode(t.Context(), words[0][1:])
 			testkit.Must(t, err)
 			conn := redis.NewClient(&redis.Options{Addr: n.Addr(), Dialer: l.Dialer("client")}) // unseen by the record
 			testkit.Must(t, conn.Do(t.Context(), lists.Map(words[1:], func(w string) any { return w })...).Err())
@@ -130,10 +130,10 @@ func TestUntouchedLabIsResetOncePerLoan(t *testing.T) {
 	for _, topology := range []lab.Topology{lab.OneToMany(2), lab.Sentinel(3, 2), lab.Cluster(3, 1)} {
 		inproc.Simulate(t, topology, func(t *testing.T, l *lab.Lab) {
 			borrowAndPass(t, l, func(testing.TB) {})
-			before, _ := l.Resets()
+			before, _ := l.Parts().Moments.Resets()
 			time.Sleep(10 * time.Second)
 			borrowAndPass(t, l, func(testing.TB) {})
-			after, _ := l.Resets()
+			after, _ := l.Parts().Moments.Resets()
 			testkit.Equal(t, "resets", after-before, 1)
 		})
 	}

@@ -10,6 +10,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/view"
 )
 
 // simulateText runs body in simulated time, on the topology that a text describes.
@@ -46,16 +47,16 @@ func wantState(t *testing.T, l *lab.Lab, id string, want lab.NodeState) {
 func TestOrchestratorRestartsWithBackOff(t *testing.T) {
 	simulateText(t, "single orchestrator=yes restart-delay=1s", func(t *testing.T, l *lab.Lab) {
 		mustDo(t, l, "kill node-1", "wait 900ms", "kill node-1", "resume node-1")
-		wantState(t, l, "node-1", lab.StateKilled)
+		wantState(t, l, "node-1", view.StateKilled)
 		mustDo(t, l, "wait 400ms")
 		_ = l.MustNode("node-1").Do(t.Context(), "SHUTDOWN") // it has no reply
 		mustDo(t, l, "wait 1900ms")
-		wantState(t, l, "node-1", lab.StateStopped)
+		wantState(t, l, "node-1", view.StateStopped)
 		mustDo(t, l, "wait 400ms", "restart node-1", "stop node-1", "wait 1m")
-		wantState(t, l, "node-1", lab.StateStopped)
+		wantState(t, l, "node-1", view.StateStopped)
 		mustDo(t, l, "reset", "kill node-1", "wait 2s")
 		wantState(t, l, "node-1", lab.StateUp)
-		wantEvents(t, l, lab.EventRestartDue, "delay", "node-1 1s", "node-1 2s", "node-1 1s")
+		wantEvents(t, l, view.EventRestartDue, "delay", "node-1 1s", "node-1 2s", "node-1 1s")
 	})
 }
 
@@ -66,7 +67,7 @@ func TestOrchestratorRetriesAStartThatFails(t *testing.T) {
 			t.Fatal(err)
 		}
 		mustDo(t, l, "kill node-1", "wait 7s", "wipe node-1", "wait 8s")
-		wantEvents(t, l, lab.EventRestartDue, "delay", "node-1 2s", "node-1 4s", "node-1 8s")
+		wantEvents(t, l, view.EventRestartDue, "delay", "node-1 2s", "node-1 4s", "node-1 8s")
 		wantState(t, l, "node-1", lab.StateUp)
 	})
 }
@@ -74,9 +75,9 @@ func TestOrchestratorRetriesAStartThatFails(t *testing.T) {
 func TestLivenessProbe(t *testing.T) {
 	simulateText(t, "one-to-one orchestrator=yes liveness=5s", func(t *testing.T, l *lab.Lab) {
 		mustDo(t, l, "isolate node-2", "cut client node-2", "pause node-1", "wait 4s", "resume node-1", "wait 10s")
-		wantEvents(t, l, lab.EventNotLive, "")
+		wantEvents(t, l, view.EventNotLive, "")
 		mustDo(t, l, "pause node-1", "wait 10s")
-		wantEvents(t, l, lab.EventNotLive, "error", "node-1 no answer")
+		wantEvents(t, l, view.EventNotLive, "error", "node-1 no answer")
 		wantState(t, l, "node-1", lab.StateUp)
 	})
 }
@@ -88,7 +89,7 @@ func TestLostDiskBringsBackTheFirstConfiguration(t *testing.T) {
 		mustDo(t, l, "wait 1s", "kill node-1", "wait-failover", "wait-ready", "restart node-1 sentinel-1")
 		// The sentinels had made node-1 a replica, and had written that to its file.
 		n := l.MustNode("node-1")
-		if role, _ := n.Role(t.Context()); role != lab.Master || n.Do(t.Context(), "DBSIZE").Val() != int64(0) {
+		if role, _ := n.Role(t.Context()); role != view.Master || n.Do(t.Context(), "DBSIZE").Val() != int64(0) {
 			t.Errorf("node-1 is %s with %v keys, want an empty master", role, n.Do(t.Context(), "DBSIZE").Val())
 		}
 		if id := l.MustNode("sentinel-1").Do(t.Context(), "SENTINEL", "MYID").Val(); id == sentinelID {
@@ -116,8 +117,8 @@ func TestRolloutReplacesTheMasterLast(t *testing.T) {
 			t.Errorf("wait-ready = %v, want it to say what the update waits for", err)
 		}
 		l.Settle(t)
-		wantEvents(t, l, lab.EventStopped, "", "node-2", "node-3", "node-1")
-		wantEvents(t, l, lab.EventRestartDue, "")
+		wantEvents(t, l, view.EventStopped, "", "node-2", "node-3", "node-1")
+		wantEvents(t, l, view.EventRestartDue, "")
 		l.Master(t).Check(t, "k", "1")
 	})
 }
@@ -158,7 +159,7 @@ func TestMomentKeepsARolloutAndTheEndpoint(t *testing.T) {
 		moment = l.Moment(time.Hour, 2)
 	})
 	inproc.Simulate(t, lab.Topology{}, func(t *testing.T, l *lab.Lab) {
-		wantEvents(t, l, lab.EventStopped, "", "node-2", "node-1")
+		wantEvents(t, l, view.EventStopped, "", "node-2", "node-1")
 		if got, _ := l.Exec(t.Context(), "endpoint"); !strings.Contains(got, "node-1 (master delay=7s") {
 			t.Errorf("the endpoint is %q, want it at node-1 with its changed delay", got)
 		}

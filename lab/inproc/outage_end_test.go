@@ -5,6 +5,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/view"
 )
 
 // Once go-redis knows that a master has failed, it refuses writes by itself. That is not the end of the outage.
@@ -23,8 +24,8 @@ func TestOnlyAMasterEndsAnOutage(t *testing.T) {
 		for _, e := range l.Events() {
 			count[e.Kind]++
 		}
-		if count[lab.EventOutage] != 1 || count[lab.EventWriting] != 0 {
-			t.Errorf("%d outages began and %d ended, want 1 and 0", count[lab.EventOutage], count[lab.EventWriting])
+		if count[view.EventOutage] != 1 || count[view.EventWriting] != 0 {
+			t.Errorf("%d outages began and %d ended, want 1 and 0", count[view.EventOutage], count[view.EventWriting])
 		}
 	})
 }

@@ -71,7 +71,7 @@ func TestUnusedAnswerHasNotStruck(t *testing.T) {
 		}
 		l.Master(t).Client().SetNX(t.Context(), "lock", 1, time.Minute) // go-redis sends SET
 		testkit.Must(t, l.Heal())
-		testkit.Match(t, "error", l.CheckFaultsStruck(), "no command met this fault: node-1 answers setnx …")
+		testkit.Match(t, "error", l.Parts().Commands.CheckFaultsStruck(), "no command met this fault: node-1 answers setnx …")
 	})
 }
 

@@ -22,10 +22,10 @@ func TestClientsReachAClusterWithOwnIPs(t *testing.T) {
 				t.Fatalf("%s: %v", line, err)
 			}
 		}
-		if len(l.Loads()) != 2 {
-			t.Fatalf("loads = %+v, want two", l.Loads())
+		if len(l.Parts().Clients.Loads()) != 2 {
+			t.Fatalf("loads = %+v, want two", l.Parts().Clients.Loads())
 		}
-		for _, s := range l.Loads() {
+		for _, s := range l.Parts().Clients.Loads() {
 			if s.Done == 0 || s.Without > 0 {
 				t.Errorf("load = %+v, want answers and no outage now", s)
 			}

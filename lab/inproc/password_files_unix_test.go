@@ -19,10 +19,10 @@ func TestFilesWithPasswordsArePrivate(t *testing.T) {
 	root := t.TempDir()
 	inproc.Simulate(t, lab.Sentinel(1, 1), func(t *testing.T, l *lab.Lab) {
 		edited := l.MustNode("node-2")
-		if err := edited.SaveConfig(edited.SavedConfig()); err != nil {
+		if err := l.Parts().Commands.SaveConfig(edited.Part(), edited.Part().SavedConfig()); err != nil {
 			t.Fatal(err)
 		}
-		if err := l.CopyData(t.Context(), filepath.Join(root, "copy")); err != nil {
+		if err := l.Parts().Moments.CopyData(t.Context(), filepath.Join(root, "copy")); err != nil {
 			t.Fatal(err)
 		}
 	}, lab.WithPassword(password), lab.Dir(filepath.Join(root, "kept")))

@@ -52,7 +52,7 @@ func TestTopologyTextWithAPassword(t *testing.T) {
 		if config["save"] != "60 1" {
 			t.Errorf("save is %q, want %q", config["save"], "60 1")
 		}
-		if v, err := l.MustNode("node-1").Probe(t.Context(), []string{"ACL", "WHOAMI"}); err != nil {
+		if v, err := l.MustNode("node-1").Part().Probe(t.Context(), []string{"ACL", "WHOAMI"}); err != nil {
 			t.Errorf("%v, %v", v, err)
 		}
 		stranger := redis.NewClient(&redis.Options{Addr: l.Master(t).Addr(), Dialer: l.Dialer(lab.ClientEnd), MaxRetries: -1})

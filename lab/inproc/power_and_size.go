@@ -9,7 +9,7 @@ import (
 	"redislab/node/client/check"
 )
 
-// DataSet returns the size that the node stands for, see [lab.Node.SetDataSet].
+// DataSet returns the size that the node stands for, as the lab's command dataset has set it.
 func (i *instance) DataSet() int64 { return i.node.DataSet() }
 
 func (i *instance) SetDataSet(size int64) error { return i.node.SetDataSet(size) }
@@ -24,7 +24,7 @@ func (i *instance) PowerOff(torn bool) (lost int64, err error) {
 	return i.disk.LosePower(rand.New(rand.NewPCG(seed, seed)), torn)
 }
 
-// CheckAOF implements [lab.Node.CheckAOF].
+// CheckAOF implements the lab's command check-aof.
 func (b *Backend) CheckAOF(manifest string, fix bool) (output string) {
 	args := []string{manifest}
 	if fix {

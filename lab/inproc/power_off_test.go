@@ -56,7 +56,7 @@ func TestTornFileNeedsFix(t *testing.T) {
 		mustDo(t, l, "wait 1.5s")
 		pushEntries(t, l, 3)
 		mustDo(t, l, "power-off node-1 torn", "power-on node-1")
-		if n := l.MustNode("node-1"); n.State() == lab.StateUp || n.IsPoweredOff() || !logContains("node-1", "Bad file format")(l) {
+		if n := l.MustNode("node-1"); n.State() == lab.StateUp || n.Part().IsPoweredOff() || !logContains("node-1", "Bad file format")(l) {
 			t.Fatalf("node-1 is %s, want that it has power and refuses its file; its log:\n%s", n.State(), strings.Join(n.Logs(), "\n"))
 		}
 		for _, c := range [][2]string{{"check-aof node-1", "is not valid"}, {"check-aof node-1 --fix", "Successfully truncated"}} {

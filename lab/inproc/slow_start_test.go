@@ -12,7 +12,9 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/backend"
+	"redislab/lab/commands"
 	"redislab/lab/inproc"
+	"redislab/lab/view"
 )
 
 // busyBackend is a backend in real time, as far as the lab knows. Inside a bubble, the test decides how late its machine is.
@@ -74,7 +76,7 @@ func wantFirstMasterAndItsTimeout(t *testing.T, l *lab.Lab) {
 			t.Errorf("unexpected event: %s", e.Text)
 		}
 	}
-	if role := l.View(t.Context()).Node("node-1").Role; role != lab.Master {
+	if role := l.View(t.Context()).Node("node-1").Role; role != view.Master {
 		t.Fatalf("node-1 is a %s, want a master", role)
 	}
 	for _, n := range l.Nodes() {
@@ -233,7 +235,7 @@ func TestNothingIsJudgedAfterATimeout(t *testing.T) {
 		l := lab.Run(t, lab.Single(), inproc.Sim())
 		ctx, cancel := context.WithTimeout(t.Context(), 0)
 		defer cancel()
-		if v := l.Judge(ctx, lab.Expectation{Line: "node-1 up"}, l.CountWrites); v.OK || !strings.Contains(v.Seen.En, "deadline exceeded") {
+		if v := l.Parts().Commands.Judge(ctx, commands.Expectation{Line: "node-1 up"}, l.CountWrites); v.OK || !strings.Contains(v.Seen.En, "deadline exceeded") {
 			t.Errorf("Judge = %+v, want no verdict because of the deadline", v)
 		}
 	})

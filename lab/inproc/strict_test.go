@@ -14,8 +14,10 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab"
+	"redislab/lab/commands"
 	"redislab/lab/inproc"
 	"redislab/lab/internal/tests/testkit"
+	"redislab/lab/view"
 )
 
 // strictCase is a test's body. It calls here on the line that the failure must name.
@@ -56,7 +58,7 @@ func strictCases() map[string]strictCase {
 		}),
 		"no such link": typo(`names links that don't exist`, func(_ *testing.T, l *lab.Lab, here func()) {
 			here()
-			l.Cut("node-1", "node-2", lab.BusLink)
+			l.Cut("node-1", "node-2", view.BusLink)
 		}),
 		"avoided command": slip(`no command met this fault`, func(_ *testing.T, l *lab.Lab, here func()) {
 			here()
@@ -182,7 +184,7 @@ func strictCases() map[string]strictCase {
 			l.Settle(t)
 		}),
 		"saved by a search": fine(func(t *testing.T, l *lab.Lab, _ func()) {
-			playText(t, l, lab.SearchHeader+"\ntopology one-to-many\n1s cut node-2 node-3")
+			playText(t, l, commands.SearchHeader+"\ntopology one-to-many\n1s cut node-2 node-3")
 		}),
 		"noticed refusal": fine(func(t *testing.T, l *lab.Lab, _ func()) {
 			playText(t, l, "topology one-to-many\n1s kill node-2\n2s @node-2 SET a 1")

@@ -126,7 +126,7 @@ func (b *labBackend) Place(_ context.Context, s backend.NodeSpec) (backend.Place
 
 // Dial gives the lab itself connections that need neither a password nor TLS, and that are not counted.
 func (b *labBackend) Dial(ctx context.Context, from, addr string) (net.Conn, error) {
-	if from == lab.LabEnd && addr == b.addr {
+	if from == netfault.LabEnd && addr == b.addr {
 		if client, served := net.Pipe(); b.m.Server().ServeOwn(served) != nil {
 			return client, nil
 		}

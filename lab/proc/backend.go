@@ -20,6 +20,7 @@ import (
 	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/lab/view/rule"
+	host "redislab/node/base/process"
 	"redislab/node/base/product"
 	"redislab/node/redis/version"
 )
@@ -118,7 +119,7 @@ func (b *Backend) Capabilities() backend.Capabilities {
 	}
 	return backend.Capabilities{
 		Faults: b.canFault, LosesReplies: b.canFault, OneWay: b.canFault, Delay: b.canFault, Pause: true, RealRedis: b.isRealRedis,
-		Cluster: true, Record: b.canFault, Hosts: b.canFault, Events: !b.isRealRedis, Shell: lab.HasShell(), Version: speaks, Server: b.server.Name,
+		Cluster: true, Record: b.canFault, Hosts: b.canFault, Events: !b.isRealRedis, Shell: host.HasShell(), Version: speaks, Server: b.server.Name,
 		ChangesIPs: b.canFault && b.programPath != "", Resolves: b.resolves,
 	}
 }
@@ -195,7 +196,7 @@ func clientAndBusAddrs(addr, bus string) []string {
 
 // Dial implements lab.Backend.
 func (b *Backend) Dial(ctx context.Context, from, addr string) (net.Conn, error) {
-	if from == lab.LabEnd {
+	if from == netfault.LabEnd {
 		return b.fabric.DialNode(ctx, b.innerAddr(addr))
 	}
 	return b.fabric.Dial(ctx, from, addr)

@@ -6,6 +6,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/base/textfile"
+	"redislab/lab/commands"
 )
 
 // Replay runs body on a real server, in real time, beside the scenario in a file. It confirms what inproc.Explore has found, with the
@@ -32,13 +33,13 @@ func Replay(t *testing.T, file string, body func(t *testing.T, l *lab.Lab), opts
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := scenario.CheckBackend(b); err != nil {
+	if err := commands.Scenario(scenario).CheckBackend(b); err != nil {
 		_ = b.Close() // nothing has used it
 		t.Fatalf("%s: %v", file, err)
 	}
 	topology, _ := scenario.Topology() // ParseScenario has checked it
 	l := lab.Run(t, topology, b, opts...)
-	l.RestartTimeline()
+	l.Parts().Commands.RestartTimeline()
 	l.Meanwhile(func(ctx context.Context) error { return scenario.Play(ctx, l) })
 	body(t, l)
 }

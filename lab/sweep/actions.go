@@ -88,7 +88,7 @@ func (c *Case) applyFault(conn *tap.Conn, p *point) {
 	} else {
 		c.letOthersRun()
 	}
-	c.lab.NoteText("", lab.EventFault, c.trigger.result().text, story.SweepFaultFields(ClientName, at.node))
+	c.lab.Parts().Fleet.Publish("", lab.EventFault, c.trigger.result().text, story.SweepFaultFields(ClientName, at.node))
 	c.noteResult(c.strike.kind.apply(hit{c, conn, at}))
 }
 

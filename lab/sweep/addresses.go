@@ -117,11 +117,11 @@ func (c *Case) gatewayConfig(dial dialFunc) gateway.Config {
 
 // followNodes makes the port of a dead node refuse connections.
 func (c *Case) followNodes() {
-	events, unsubscribe := c.lab.Subscribe()
+	events, unsubscribe := c.lab.Parts().Fleet.Subscribe()
 	context.AfterFunc(c.aborted, unsubscribe)
 	go func() {
 		for e := range events {
-			if slices.Contains([]string{lab.EventStarted, lab.EventKilled, lab.EventStopped, lab.EventExited}, e.Kind) {
+			if slices.Contains([]string{view.EventStarted, view.EventKilled, view.EventStopped, view.EventExited}, e.Kind) {
 				c.client.awaitDials()
 				c.noteResult(c.gateways.sync())
 			}

@@ -62,7 +62,7 @@ func newCase(t *testing.T, l *lab.Lab, a attempt) *Case {
 	c.aborted, c.abort = context.WithCancelCause(context.Background())
 	c.journal.operationTag = simtime.NewTag("operation")
 	c.watcher.OnAdd(c.journal.follow)
-	t.Cleanup(adopt.Sweep(l, c.Dialer))
+	l.Parts().Clients.ConnectThrough(c.Dialer)
 	return c
 }
 
@@ -151,7 +151,7 @@ func (c *Case) Run(operation func(ctx context.Context) error) error {
 	}
 	c.settle()
 	c.checks.begin()
-	c.lab.NoteText("", view.EventChecking, say.Textf("the test's checks begin", "测试开始检查"), nil)
+	c.lab.Parts().Fleet.Publish("", view.EventChecking, say.Textf("the test's checks begin", "测试开始检查"), nil)
 	return err
 }
 
@@ -176,7 +176,7 @@ func (c *Case) judgeCalmRun(err error) {
 	case isBroken:
 		c.giveUp(fmt.Sprintf("even without faults, the operation fails at %s: %s\nCorrect that command or script",
 			story.CommandText(mistake.Command), mistake.failure))
-	case isRefused && c.lab.IsStrict():
+	case isRefused && c.lab.Parts().Audit.IsStrict():
 		c.giveUp(fmt.Sprintf("even without faults, the operation writes nothing, and %s gets: %s\nCorrect the set-up",
 			story.CommandText(refused.Command), refused.failure))
 	case err != nil:

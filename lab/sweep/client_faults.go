@@ -120,14 +120,14 @@ func (h hit) timesToLive(n *lab.Node) (ttls []time.Duration, err error) {
 	reset := []string{"SELECT", "0"} // the lab shares this connection
 	for name := range view.ParseInfo(info.Text) {
 		commands := [][]string{{"SELECT", strings.TrimPrefix(name, "db")}}
-		replies, err := n.Probe(h.aborted, commands[0], []string{"KEYS", "*"}, reset)
+		replies, err := n.Part().Probe(h.aborted, commands[0], []string{"KEYS", "*"}, reset)
 		if err != nil {
 			return nil, err
 		}
 		for _, key := range replies[1].Strings() {
 			commands = append(commands, []string{"PTTL", key})
 		}
-		replies, err = n.Probe(h.aborted, append(commands, reset)...)
+		replies, err = n.Part().Probe(h.aborted, append(commands, reset)...)
 		if err != nil {
 			return nil, err
 		}

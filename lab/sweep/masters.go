@@ -115,7 +115,7 @@ func (h hit) awaitRecovery() error {
 		if slices.ContainsFunc(v.Nodes, isDown) || slices.ContainsFunc(v.Faults, isCut) {
 			return h.whyNotServing(v) // the test's own faults stay, so the lab may never be ready
 		}
-		return slices.Concat(h.whyNotServing(v), view.Unmet(h.lab.Ready()), view.FailingOver(v))
+		return slices.Concat(h.whyNotServing(v), view.Unmet(h.lab.Parts().Launch.Conditions()), view.FailingOver(v))
 	})
 }
 

@@ -12,21 +12,22 @@ import (
 	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/node/client/clusteradmin"
+	"redislab/node/resp"
 )
 
 // do runs a command on a connection that no fault affects.
-func (c *Case) do(n *lab.Node, command ...string) (lab.Reply, error) {
+func (c *Case) do(n *lab.Node, command ...string) (resp.Value, error) {
 	return c.doIn(n, 0, command...)
 }
 
 // doIn is do in a database.
-func (c *Case) doIn(n *lab.Node, db int, command ...string) (lab.Reply, error) {
-	replies, err := clusteradmin.Node{Send: n.Probe}.In(db).Send(c.aborted, command)
+func (c *Case) doIn(n *lab.Node, db int, command ...string) (resp.Value, error) {
+	replies, err := clusteradmin.Node{Send: n.Part().Probe}.In(db).Send(c.aborted, command)
 	if err != nil {
-		return lab.Reply{}, err
+		return resp.Value{}, err
 	}
 	if err := replies[0].Err(); err != nil {
-		return lab.Reply{}, fmt.Errorf("%s refuses %s: %w", n.ID(), command[0], err)
+		return resp.Value{}, fmt.Errorf("%s refuses %s: %w", n.ID(), command[0], err)
 	}
 	return replies[0], nil
 }
@@ -56,7 +57,7 @@ func (h hit) refuseWrites() error {
 		return err
 	}
 	h.later(h.settings.outage, func() error {
-		h.lab.NoteText(m.ID(), lab.EventRepaired, say.Textf("%s takes writes again", "%s 恢复接受写入", m.ID()), nil)
+		h.lab.Parts().Fleet.Publish(m.ID(), view.EventRepaired, say.Textf("%s takes writes again", "%s 恢复接受写入", m.ID()), nil)
 		_, err := h.do(m.Node, "CONFIG", "SET", setting, lists.Last(was.Strings()))
 		return err
 	})
@@ -233,7 +234,7 @@ func (h hit) halfMoveSlot() error {
 		if _, err := move.Finish(h.aborted); err != nil {
 			return err
 		}
-		h.lab.NoteText("", lab.EventRepaired, say.Textf("the slot has moved to %s", "槽已迁到 %s", move.To.ID()), nil)
+		h.lab.Parts().Fleet.Publish("", view.EventRepaired, say.Textf("the slot has moved to %s", "槽已迁到 %s", move.To.ID()), nil)
 		return h.awaitRecovery()
 	})
 	return nil

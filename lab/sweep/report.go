@@ -91,7 +91,7 @@ type Report struct {
 	Failed     []string
 	NotJudged  []string
 	NotReached []string // the operation took another path than without faults
-	Softened   []string // see lab.Lab.SoftenedDials
+	Softened   []string // see clients.Part.SoftenedDials
 	LeftOut    int      // by go test -run or -skip
 
 	NotCounted map[string]string // the other cases that prove nothing, each with the reason

@@ -62,7 +62,7 @@ func (c *Case) finishRival() {
 	sent := c.journal.ofRival()
 	c.outcome.rival = rivalryOf(sent)
 	// In real time, a rival can reach Redis without the lab's dialer.
-	c.outcome.rival.mustSend = c.lab.IsStrict() && !c.settings.inRealTime()
+	c.outcome.rival.mustSend = c.lab.Parts().Audit.IsStrict() && !c.settings.inRealTime()
 	hasOwnClient := slices.ContainsFunc(sent, func(e exchange) bool { return e.route.Client != ClientName })
 	c.outcome.rivalSharesClient = len(sent) > 0 && !hasOwnClient
 	if c.calm.rivalSharesClient && c.client.hasDied() && !hasOwnClient {

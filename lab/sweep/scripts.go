@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"redislab/lab"
+	"redislab/lab/backend/netfault"
 	"redislab/lab/base/lists"
 	"redislab/lab/internal/nodes/adminconn"
 )
@@ -55,7 +56,7 @@ func (c *Case) loadScripts() {
 // newConnTo leaves the connection of the test's checks unopened. A sentinel would close it when it promotes the node.
 func (c *Case) newConnTo(n *lab.Node) *adminconn.Conn {
 	return adminconn.New(func(ctx context.Context) (net.Conn, error) {
-		conn, err := c.lab.Backend().Dial(ctx, lab.LabEnd, n.Addr())
+		conn, err := c.lab.Backend().Dial(ctx, netfault.LabEnd, n.Addr())
 		if config := c.lab.TLSConfig(); err == nil && config != nil {
 			conn = tls.Client(conn, config)
 		}

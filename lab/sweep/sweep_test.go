@@ -19,6 +19,7 @@ import (
 	"redislab/lab/inproc"
 	"redislab/lab/internal/tests/testkit"
 	"redislab/lab/sweep"
+	"redislab/lab/view"
 	"redislab/node/testkit/testset"
 )
 
@@ -177,7 +178,7 @@ func TestFailoverLosesWritesOnlyOnRequest(t *testing.T) {
 				rdb.Set(t.Context(), "b", 1, 0) // in a cluster, node-1 has this key
 				err := c.Run(func(ctx context.Context) error { return rdb.Incr(ctx, "b").Err() })
 				role, _ := l.MustNode("node-1").Role(t.Context())
-				testkit.Equal(t, "node-1 was replaced", role == lab.Replica, c.Fault() != "")
+				testkit.Equal(t, "node-1 was replaced", role == view.Replica, c.Fault() != "")
 				return brief(err) + " " + connect(l, l.Dialer("client")).Get(t.Context(), "b").Val()
 			}, sweep.Only(sweep.KillMaster, sweep.KillMasterAfter, sweep.FreezeMaster, sweep.LoseWrites))
 			testkit.Equal(t, "error and value", got, map[string]string{

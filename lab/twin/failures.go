@@ -10,6 +10,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/base/lists"
+	"redislab/lab/commands"
 	"redislab/lab/evidence"
 	"redislab/lab/internal/faults/fault"
 	"redislab/lab/verdict"
@@ -136,7 +137,7 @@ func (t *Twin) timing() Timing {
 	}
 	return Timing{
 		Restart:         restart,
-		WritesPerSecond: min(max(lab.ScenarioWritesPerSecond, 4*len(t.masters())), 1000), Isolation: isolation,
+		WritesPerSecond: min(max(commands.ScenarioWritesPerSecond, 4*len(t.masters())), 1000), Isolation: isolation,
 		Patience: (isolation + min(retry, maxTimeout) + copyTime).Round(time.Second),
 		synced:   synced, ready: ready, rejoin: time.Minute + isolation + synced + 2*copyTime,
 	}

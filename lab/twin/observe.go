@@ -144,7 +144,7 @@ func (r *run) observe(withLogs bool) (o observation, err error) {
 		label := fmt.Sprint("twin", i, "x")
 		addr := n.Addr()
 		if n.Spec().Setting(backend.NamesSetting) == "yes" && !r.Twin.IsCluster {
-			addr = net.JoinHostPort(n.HostName(), strconv.Itoa(n.Port()))
+			addr = net.JoinHostPort(n.Part().HostName(), strconv.Itoa(n.Port()))
 		}
 		names[label], names[addr], names[n.Addr()] = n.ID(), n.ID(), n.ID()
 		config, _ := os.ReadFile(n.ConfigFile()) // a node without one has no settings to judge

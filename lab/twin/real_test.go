@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/commands"
 	"redislab/lab/proc"
 	"redislab/lab/twin"
 	"redislab/node/testkit/testset"
@@ -52,7 +53,7 @@ func compareWithRedis(t *testing.T, f twin.Failure) {
 	check(t, err)
 	l := lab.Run(t, topology, b)
 	f.Scenario.End += 2 * time.Second
-	check(t, f.Scenario.PlayLines(t.Context(), l, nil))
+	check(t, commands.Scenario(f.Scenario).PlayLines(t.Context(), l.Parts().Commands, nil))
 	load := l.WriteLoad()
 	got := twin.Outcome{IsBack: load.Without == 0, Outage: load.Longest.Round(100 * time.Millisecond), Lost: -1}
 	if count := l.CountWrites(t.Context()); count.Err == nil {

@@ -168,7 +168,7 @@ func (r *run) roll() {
 	master := t.node(r.Target)
 	if t.isOrchestrated() {
 		r.do("rollout " + strings.Join(r.Nodes, " "))
-		r.waitUntil(time.Duration(len(r.Nodes))*(r.timing.rejoin+time.Minute), func() bool { return !r.lab.IsRollingOut() })
+		r.waitUntil(time.Duration(len(r.Nodes))*(r.timing.rejoin+time.Minute), func() bool { return !r.lab.Parts().Faults.IsRollingOut() })
 		r.awaitSync(master)
 		return
 	}

@@ -13,6 +13,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/base/lists"
+	"redislab/lab/commands"
 	"redislab/lab/evidence"
 	"redislab/lab/evidence/configcheck"
 	"redislab/lab/say"
@@ -36,7 +37,7 @@ type trial struct {
 // result is how a trial ended. It crosses from a worker process, so its error is text.
 type result struct {
 	Outcome
-	Lines    []lab.TypedLine
+	Lines    []commands.TypedLine
 	End      time.Duration
 	Seen     observation // before any failure, or after one that needs a cause
 	Refused  []string    // the commands that a node didn't take
@@ -102,7 +103,7 @@ func (r *run) waitUntil(timeout time.Duration, holds func() bool) bool {
 // do runs commands of the lab, and records them for the scenario.
 func (r *run) do(lines ...string) {
 	for i := 0; i < len(lines) && r.err == nil; i++ {
-		line := lab.TypedLine{At: r.now().Round(time.Millisecond), Line: lines[i]}
+		line := commands.TypedLine{At: r.now().Round(time.Millisecond), Line: lines[i]}
 		if rest, isForNode := strings.CutPrefix(line.Line, "@"); isForNode {
 			line.Node, line.Line, _ = strings.Cut(rest, " ")
 			words, _ := resp.SplitArgs(line.Line)
@@ -125,10 +126,10 @@ func mayBeRefused(line string) bool {
 }
 
 // ask returns nothing if the node doesn't answer.
-func (r *run) ask(id string, commands ...[]string) []lab.Reply {
+func (r *run) ask(id string, commands ...[]string) []resp.Value {
 	n := r.lab.Node(id)
 	for try := 0; try < 2 && n.State() == view.StateUp; try++ { // a sentinel closes the connections of a node whose role it changes
-		if replies, err := n.Probe(context.Background(), commands...); err == nil {
+		if replies, err := n.Part().Probe(context.Background(), commands...); err == nil {
 			return replies
 		}
 	}
@@ -162,7 +163,7 @@ func (r *run) prepare() {
 	for _, id := range r.Nodes {
 		n := t.node(id)
 		isRestarted := r.Kind != Death && r.Kind != Isolation
-		if isRestarted && n.hasSnapshot() && r.lab.Node(id).DataSet() == 0 {
+		if isRestarted && n.hasSnapshot() && r.lab.Node(id).Part().DataSet() == 0 {
 			r.do("@" + id + " SAVE")
 		}
 	}
@@ -219,7 +220,7 @@ func (r *run) awaitWrites(least, patience time.Duration) {
 // dataLost returns the percentage of a master's old data that the present master lacks.
 func (r *run) dataLost(m, now *Node) int {
 	if size := m.size(dataSet); size > 0 {
-		return int(100-100*r.lab.Node(now.ID).DataSet()/size) / 5 * 5 // a cache evicts a little for the client's writes
+		return int(100-100*r.lab.Node(now.ID).Part().DataSet()/size) / 5 * 5 // a cache evicts a little for the client's writes
 	}
 	if replies := r.ask(now.ID, []string{"EXISTS", oldKey(m)}); replies != nil && replies[0].Err() == nil && replies[0].Int == 0 {
 		return 100

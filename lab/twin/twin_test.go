@@ -16,6 +16,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/backend"
+	"redislab/lab/commands"
 	"redislab/lab/evidence"
 	"redislab/lab/inproc"
 	"redislab/lab/twin"
@@ -262,7 +263,7 @@ func TestReplaysHaveTheSameVerdict(t *testing.T) {
 			topology, err := s.Topology()
 			check(t, err)
 			inproc.Simulate(t, topology, func(t *testing.T, l *lab.Lab) {
-				if err := s.Play(t.Context(), l); f.IsBack && err != nil || !f.IsBack && !errors.Is(err, lab.ErrUnmet) {
+				if err := s.Play(t.Context(), l); f.IsBack && err != nil || !f.IsBack && !errors.Is(err, commands.ErrUnmet) {
 					t.Errorf("%s, %s of %s: %v, want as in the trial: %s", name, f.Kind, f.Target, err, f.Text().En)
 				}
 			})
@@ -277,7 +278,7 @@ func TestPriorityZeroIsReadyOnlyOnPurpose(t *testing.T) {
 	inproc.Simulate(t, topology, func(t *testing.T, l *lab.Lab) {
 		check(t, l.MustNode("node-3").Do(t.Context(), "CONFIG", "SET", "replica-priority", "0").Err())
 		check(t, l.Clock().Sleep(t.Context(), 11*time.Second)) // until the sentinel's next INFO
-		if got := fmt.Sprint(l.Ready()); !strings.Contains(got, "can promote none") {
+		if got := fmt.Sprint(l.Parts().Launch.Conditions()); !strings.Contains(got, "can promote none") {
 			t.Errorf("conditions %s, want no replica to promote", got)
 		}
 	})

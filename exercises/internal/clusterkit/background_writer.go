@@ -209,6 +209,6 @@ func NoFailedWrites(settle time.Duration) kit.Check {
 
 // wasStartedWithin reports whether a node was started less than d ago.
 func wasStartedWithin(r *kit.Run, d time.Duration) bool {
-	starts := EventsOfKind(r, lab.EventStarted, "")
+	starts := EventsOfKind(r, view.EventStarted, "")
 	return len(starts) > 0 && r.Lab.Clock().Now().Sub(starts[len(starts)-1].At) < d
 }

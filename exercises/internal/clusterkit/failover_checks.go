@@ -118,7 +118,7 @@ func NobodyElected(master string) kit.Check {
 	probe := func(r *kit.Run) (broken time.Time, elected string) {
 		for _, e := range expect.Events(r, func(view.Event) bool { return true }) {
 			switch {
-			case e.Kind == lab.EventKilled && e.Node == master, e.Kind == lab.EventFault:
+			case e.Kind == view.EventKilled && e.Node == master, e.Kind == lab.EventFault:
 				broken = e.At
 			case e.Kind == event.ClusterWon:
 				return broken, e.Node

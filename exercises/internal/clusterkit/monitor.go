@@ -71,12 +71,12 @@ func (m Monitor) reportMiss(n *lab.Node) {
 
 // connect returns nil if the node doesn't answer, or refuses MONITOR.
 func (m Monitor) connect(ctx context.Context, r *kit.Run, n *lab.Node) *wire.Conn {
-	if n.State() != view.StateUp || r.Lab.IsSilent(lab.ClientEnd, n.Addr()) {
+	if n.State() != view.StateUp || r.Lab.Parts().Fleet.IsSilent(lab.ClientEnd, n.Addr()) {
 		return nil
 	}
 	// Run.Wire would enter the trace of whichever check is running.
 	dial := func(ctx context.Context, _, addr string) (net.Conn, error) {
-		return r.Lab.Dial(ctx, lab.ClientEnd, addr)
+		return r.Lab.Parts().Clients.Dial(ctx, lab.ClientEnd, addr)
 	}
 	conn, err := wire.Dial(ctx, dial, n.Addr())
 	if err != nil {

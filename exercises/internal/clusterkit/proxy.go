@@ -17,7 +17,7 @@ func ProxyPortRole() kit.Role {
 
 // StartProxy starts the lab's proxy, and returns its address. Prose and commands show its port as {val:proxy-port}.
 func StartProxy(r *kit.Run) (addr string, err error) {
-	addr, err = r.Lab.StartProxy()
+	addr, err = r.Lab.Parts().Clients.StartProxy()
 	if err != nil {
 		return "", err
 	}
@@ -28,6 +28,6 @@ func StartProxy(r *kit.Run) (addr string, err error) {
 
 // StopProxy stops the proxy while all nodes keep running.
 func StopProxy(_ context.Context, r *kit.Run) error {
-	r.Lab.StopProxy()
+	r.Lab.Parts().Clients.StopProxy()
 	return nil
 }

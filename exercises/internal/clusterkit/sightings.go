@@ -182,5 +182,5 @@ func countMoved(ctx context.Context, r *kit.Run, node string) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
-	return n.Errors(ctx, "MOVED")
+	return r.Lab.Parts().Clients.Errors(ctx, n.Part(), "MOVED")
 }

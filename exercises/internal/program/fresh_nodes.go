@@ -21,7 +21,7 @@ import (
 // real shell would wait at the first start. The lab keeps its own servers in the foreground all the same.
 func Unstarted(directive string, nodes ...string) expect.Action {
 	return unstart(nodes, func(n *lab.Node) (string, error) {
-		lines := slices.DeleteFunc(strings.SplitAfter(n.SavedConfig(), "\n"), func(l string) bool {
+		lines := slices.DeleteFunc(strings.SplitAfter(n.Part().SavedConfig(), "\n"), func(l string) bool {
 			line := confline.Parse(l)
 			isLearners := line.HasPrefix(directive) && !isAddress(line)
 			return isLearners || line.Name() == "daemonize" || line.Name() == "pidfile"
@@ -70,8 +70,8 @@ func unstart(nodes []string, config func(*lab.Node) (string, error)) expect.Acti
 			if err != nil {
 				return err
 			}
-			err = n.SaveConfig(text)
-			for _, name := range []string{filepath.Base(n.LogFile()), "dump.rdb", "appendonlydir", "nodes.conf"} {
+			err = r.Lab.Parts().Commands.SaveConfig(n.Part(), text)
+			for _, name := range []string{filepath.Base(n.Part().LogFile()), "dump.rdb", "appendonlydir", "nodes.conf"} {
 				err = errors.Join(err, files.RemoveAll(filepath.Join(n.Dir(), name)))
 			}
 			if err != nil {

@@ -13,21 +13,24 @@ import (
 // RefusedByAny is like [Refused] for whichever node the learner chooses.
 func RefusedByAny(prefix string) kit.Check {
 	name := kit.Textf("a node has refused your command with %s", "有节点用 %s 拒绝了你的命令", prefix)
-	return risesOnAny(name, "errorstat_"+prefix, "count", func(ctx context.Context, n *lab.Node) (int64, error) {
-		return n.Errors(ctx, prefix)
-	})
+	read := func(ctx context.Context, l *lab.Lab, n *lab.Node) (int64, error) {
+		return l.Parts().Clients.Errors(ctx, n.Part(), prefix)
+	}
+	return risesOnAny(name, "errorstat_"+prefix, "count", read)
 }
 
 // CalledOnAny is like [Called] for one call on whichever node the learner chooses.
 func CalledOnAny(command string) kit.Check {
 	name := kit.Textf("a node has run your %s", "有节点执行了你的 %s", strings.ToUpper(command))
-	return risesOnAny(name, "cmdstat_"+command, "calls", func(ctx context.Context, n *lab.Node) (int64, error) {
-		return n.Calls(ctx, command)
-	})
+	read := func(ctx context.Context, _ *lab.Lab, n *lab.Node) (int64, error) { return n.Calls(ctx, command) }
+	return risesOnAny(name, "cmdstat_"+command, "calls", read)
 }
 
+// counter reads a number from the INFO of a node.
+type counter func(context.Context, *lab.Lab, *lab.Node) (int64, error)
+
 // risesOnAny expects a counter of INFO to rise on one of the running nodes with data.
-func risesOnAny(name kit.Text, field, unit string, read func(context.Context, *lab.Node) (int64, error)) kit.Check {
+func risesOnAny(name kit.Text, field, unit string, read counter) kit.Check {
 	base := kit.Key[map[string]int64]("base:" + name.En)
 	isAsked := func(n *lab.Node) bool { return n.State() == view.StateUp && !n.Spec().Sentinel }
 	c := That(name.En, name.Zh, func(ctx context.Context, r *kit.Run) (string, error) {
@@ -35,7 +38,7 @@ func risesOnAny(name kit.Text, field, unit string, read func(context.Context, *l
 			if !isAsked(n) {
 				continue
 			}
-			now, err := read(ctx, n)
+			now, err := read(ctx, r.Lab, n)
 			if err != nil {
 				return "", err
 			}
@@ -56,7 +59,7 @@ func risesOnAny(name kit.Text, field, unit string, read func(context.Context, *l
 			if !isAsked(n) {
 				continue
 			}
-			count, err := read(ctx, n)
+			count, err := read(ctx, r.Lab, n)
 			if err != nil {
 				return err
 			}

@@ -8,6 +8,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/callopt"
 )
 
 // Program has what the client of KeepWriting has experienced so far.
@@ -26,7 +27,7 @@ func KeepWriting(ctx context.Context, r *kit.Run, seen *lab.Observer, client red
 	}
 	Program.Set(r, seen)
 	WriteEvery(r, writeInterval, limit, func(ctx context.Context, i int) error {
-		_, err := r.Lab.Ledger().Push(lab.WithCalls(ctx, recordWrites(r)), client, keys[i%len(keys)])
+		_, err := r.Lab.Ledger().Push(callopt.WithCalls(ctx, recordWrites(r)), client, keys[i%len(keys)])
 		return err
 	})
 	return nil

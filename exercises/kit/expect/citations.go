@@ -10,6 +10,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/callopt"
 	"redislab/lab/view"
 )
 
@@ -46,7 +47,7 @@ func citeNamedNode(ctx context.Context, r *kit.Run, args []string) {
 
 // isReachable reports whether a client would get a reply from the node.
 func isReachable(r *kit.Run, n *lab.Node) bool {
-	return n.State() == view.StateUp && !r.Lab.IsSilent(lab.ClientEnd, n.Addr())
+	return n.State() == view.StateUp && !r.Lab.Parts().Fleet.IsSilent(lab.ClientEnd, n.Addr())
 }
 
 // CiteMember cites the address, flags and slots in a line of CLUSTER NODES, and says whom the line is about. The
@@ -99,7 +100,7 @@ func lastWriteVal(key any) kit.Key[kit.Call] {
 }
 
 // recordWrites returns a function that keeps the program's writes for CiteLastWrite.
-func recordWrites(r *kit.Run) lab.CallFunc {
+func recordWrites(r *kit.Run) callopt.CallFunc {
 	return func(node string, cmd redis.Cmder, err error) {
 		if err == nil && cmd.Name() == "rpush" {
 			lastWriteVal(cmd.Args()[1]).Set(r, kit.Call{Node: node, Cmd: cmd})

@@ -115,7 +115,7 @@ func SlotOwner(ctx context.Context, r *kit.Run, slot int) (view.Owned, error) {
 	return view.Owned{}, r.Errorf("no node answers", "没有节点响应")
 }
 
-// Considers expects a node to see another in this state: lab.HealthPFail is "fail?" in CLUSTER NODES.
+// Considers expects a node to see another in this state: view.HealthPFail is "fail?" in CLUSTER NODES.
 func Considers(observer, about string, want view.Health) kit.Check {
 	return That(fmt.Sprintf("%s considers %s %s", observer, about, want),
 		fmt.Sprintf("%s 认为 %s 的状态是 %s", observer, about, want),

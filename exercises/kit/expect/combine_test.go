@@ -8,6 +8,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
+	"redislab/lab/view"
 	"redislab/node/redis/version"
 )
 
@@ -53,7 +54,7 @@ func TestCombinedChecks(t *testing.T) {
 
 func TestNoEventWatchesFromTheFault(t *testing.T) {
 	lessontest.OnBench(t, kit.Exercise{Topology: lab.Single}, func(t *testing.T, b lessontest.Bench) {
-		killed, started := expect.Kind(lab.EventKilled, "node-1"), expect.Kind(lab.EventStarted, "node-1")
+		killed, started := expect.Kind(view.EventKilled, "node-1"), expect.Kind(view.EventStarted, "node-1")
 		steps := []kit.Step{{}, {Checks: []kit.Check{expect.NoEvent("", "", 3*time.Second, 0, killed, started)}}}
 		expect.MarkTurns(steps)
 		staysDown := steps[1].Checks[0]

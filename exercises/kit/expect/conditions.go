@@ -45,8 +45,8 @@ func Condition(judge Action) kit.Check {
 // IsDisturbance reports whether an event is a change to a node's process, disk, time or links.
 func IsDisturbance(e view.Event) bool {
 	switch e.Kind {
-	case lab.EventStarted, lab.EventKilled, lab.EventStopped, lab.EventExited, lab.EventPaused, lab.EventResumed,
-		lab.EventFault, lab.EventHealed, lab.EventPowerOff, lab.EventDamaged, lab.EventAdvanced:
+	case view.EventStarted, view.EventKilled, view.EventStopped, view.EventExited, view.EventPaused, view.EventResumed,
+		lab.EventFault, view.EventHealed, view.EventPowerOff, view.EventDamaged, view.EventAdvanced:
 		return true
 	}
 	return false

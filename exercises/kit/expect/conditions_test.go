@@ -11,6 +11,7 @@ import (
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/view"
 )
 
 func TestAConditionShowsOnlyIfItFails(t *testing.T) {
@@ -41,7 +42,7 @@ func TestALostConditionLosesItsCheck(t *testing.T) {
 
 // restartTakes expects node-1 to be down for a number of seconds.
 func restartTakes(least, most time.Duration) kit.Check {
-	return expect.Takes(expect.Kind(lab.EventStarted, "node-1"), least*time.Second, most*time.Second)
+	return expect.Takes(expect.Kind(view.EventStarted, "node-1"), least*time.Second, most*time.Second)
 }
 
 func TestTakesJudgesBothLimits(t *testing.T) {

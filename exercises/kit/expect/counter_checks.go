@@ -84,7 +84,7 @@ func RefusedTimes(node, prefix string, n int64) kit.Check {
 		if err != nil {
 			return 0, err
 		}
-		count, err := n.Errors(ctx, prefix)
+		count, err := r.Lab.Parts().Clients.Errors(ctx, n.Part(), prefix)
 		r.Cite(ctx, fmt.Sprintf("errorstat_%s:count=%d", prefix, count), "")
 		return count, err
 	})

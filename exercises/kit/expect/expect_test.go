@@ -166,7 +166,7 @@ func TestWordsOfUnsolvedChecks(t *testing.T) {
 }
 
 func TestWipedReplicaResyncsWithoutAnotherKill(t *testing.T) {
-	started, killed := expect.Kind(lab.EventStarted, "node-2"), expect.Kind(lab.EventKilled, "node-1")
+	started, killed := expect.Kind(view.EventStarted, "node-2"), expect.Kind(view.EventKilled, "node-1")
 	steps := []kit.Step{{
 		Name:     "s",
 		Do:       expect.StoreSyncs("node-1"),

@@ -34,7 +34,7 @@ func Running(nodes ...string) kit.Need {
 // notRunning says that a node is down, and what its start may cost.
 func notRunning(n *lab.Node) *kit.Unmet {
 	unmet := kit.Unmetf("%s isn't running, but this step needs it", "%s 没有运行，但这一步需要它", n.ID())
-	if _, err := os.Stat(n.LogFile()); err != nil || n.Spec().Sentinel { // without a log, it has never run
+	if _, err := os.Stat(n.Part().LogFile()); err != nil || n.Spec().Sentinel { // without a log, it has never run
 		return unmet
 	}
 	return kit.Unmetf("%s. If it returns as a master, its replicas lose the keys that it hadn't saved",

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"redislab/exercises/kit"
-	"redislab/lab"
 	"redislab/lab/view"
 	"redislab/node/redis/event"
 )
@@ -72,7 +71,7 @@ func resyncOf(replica string, events []view.Event) (got Resync) {
 			continue
 		}
 		isSettled := hasEnded && got != NoResync
-		if e.Kind == lab.EventKilled || e.Kind == lab.EventStopped || e.Kind == lab.EventExited {
+		if e.Kind == view.EventKilled || e.Kind == view.EventStopped || e.Kind == view.EventExited {
 			got, hasEnded = NoResync, true
 		} else if resyncIn(e) != NoResync && !isSettled {
 			got = resyncIn(e)
@@ -148,7 +147,7 @@ func servedSince(ctx context.Context, r *kit.Run, master string, kind Resync) (i
 		return 0, err
 	}
 	for _, e := range eventsSinceSyncsStored(r, master) {
-		if Kind(lab.EventStarted, n.ID())(e) {
+		if Kind(view.EventStarted, n.ID())(e) {
 			all, err := readSyncCounters(ctx, r, master)
 			return all.count(kind), err
 		}

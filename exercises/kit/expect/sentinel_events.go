@@ -74,7 +74,7 @@ func FirstEvent(r *kit.Run, m Match) (e view.Event, found bool) {
 
 // describeEvent describes an event and names its node. Only the texts of the sentinels' own events don't name it yet.
 func describeEvent(r *kit.Run, e view.Event) string {
-	if e.Kind == lab.EventSentinel {
+	if e.Kind == view.EventSentinel {
 		return e.Node + ": " + e.Text
 	}
 	return r.In(kit.T(e.Text, e.In(kit.Zh)))
@@ -102,7 +102,7 @@ func Restarted(node string) kit.Check {
 	before := kit.Key[string]("run_id before: " + node)
 	runID := func(ctx context.Context, r *kit.Run) (string, error) {
 		n, err := r.Node(node)
-		if err != nil || n.State() != view.StateUp || r.Lab.IsSilent(lab.ClientEnd, n.Addr()) {
+		if err != nil || n.State() != view.StateUp || r.Lab.Parts().Fleet.IsSilent(lab.ClientEnd, n.Addr()) {
 			return "", err
 		}
 		id, err := Field(ctx, r, node, "server", "run_id")
@@ -111,7 +111,7 @@ func Restarted(node string) kit.Check {
 		}
 		return id, err
 	}
-	c := Event(node+" was restarted", node+" 已重启", Kind(lab.EventStarted, node))
+	c := Event(node+" was restarted", node+" 已重启", Kind(view.EventStarted, node))
 	started := c.Probe
 	c.Begin = StoreBaseline(before, runID)
 	c.Probe = func(ctx context.Context, r *kit.Run) (string, error) {

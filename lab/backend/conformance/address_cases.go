@@ -24,7 +24,7 @@ func testNewIPWithSharedIPs(t *testing.T, b backend.Backend) {
 	if !b.Capabilities().OwnPorts {
 		wantOutsideDialToFail(t, old)
 	}
-	must(t, taker.TakeIP(ctx, mover))
+	must(t, l.Do(ctx, "take-ip "+taker.ID()+" "+mover.ID()))
 	must(t, l.WaitReady(ctx))
 	wantEqual(t, "address", taker.Addr(), old)
 }

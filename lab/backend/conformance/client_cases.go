@@ -11,6 +11,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/backend"
+	"redislab/lab/backend/netfault"
 	"redislab/node/redis/version"
 )
 
@@ -127,7 +128,7 @@ func testRemoteClientAddress(t *testing.T, b backend.Backend) {
 	n, ctx := l.MustNode("node-1"), withTimeout(t, waitTimeout)
 	expect := func(want string) {
 		t.Helper()
-		c, err := l.Dialer(lab.RemoteEnd)(ctx, "tcp", n.Addr())
+		c, err := l.Dialer(netfault.RemoteEnd)(ctx, "tcp", n.Addr())
 		must(t, err)
 		defer c.Close()
 		// A refused client may be cut off before it has written.

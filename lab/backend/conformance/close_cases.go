@@ -8,6 +8,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/backend"
+	"redislab/lab/backend/netfault"
 )
 
 func closeCases() []testCase {
@@ -32,10 +33,10 @@ func testCloseLeavesNothing(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.OneToMany(2), b)
 	mustSet(t, l.MustNode("node-1"), "k", "v")
 	l.View(t.Context())
-	sub, _ := l.Subscribe()
+	sub, _ := l.Parts().Fleet.Subscribe()
 	var pids []int
 	for _, n := range l.Nodes() {
-		pids = append(pids, n.PID())
+		pids = append(pids, n.Part().PID())
 	}
 	must(t, l.Close())
 	must(t, l.Close())
@@ -50,7 +51,7 @@ func testCloseLeavesNothing(t *testing.T, b backend.Backend) {
 		if pids[i] != os.Getpid() && isProcessRunning(pids[i]) {
 			t.Errorf("process %d of %s still runs, want it gone", pids[i], n.ID())
 		}
-		if c, err := b.Dial(withTimeout(t, waitTimeout), lab.LabEnd, n.Addr()); err == nil {
+		if c, err := b.Dial(withTimeout(t, waitTimeout), netfault.LabEnd, n.Addr()); err == nil {
 			_ = c.Close()
 			t.Errorf("%s still accepts on %s", n.ID(), n.Addr())
 		}

@@ -12,6 +12,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/view"
+	"redislab/node/resp"
 )
 
 func clusterCases() []testCase {
@@ -135,7 +136,7 @@ func testClusterCreate(t *testing.T, b backend.Backend) {
 		t.Errorf("slots: %+v; want len(m) = 3, m[0].Last = 5460, m[1].Last = 10922, m[0].Agree = 6", m)
 	}
 	for _, n := range []string{"0", "5461", "10923"} {
-		_, err := l.FindNode(t.Context(), "slot:"+n)
+		_, err := l.Parts().Fleet.FindNode(t.Context(), "slot:"+n)
 		must(t, err)
 	}
 }
@@ -237,7 +238,7 @@ func testClusterOpenSlot(t *testing.T, b backend.Backend) {
 		want := view.OpenSlot{Slot: 7, From: "node-1", To: "node-2"}
 		return v.Nodes, len(a) == 1 && len(z) == 1 && a[0] == want && z[0] == want
 	})
-	checkProbesNotCounted(t, from, tag)
+	checkProbesNotCounted(t, l, from, tag)
 	must(t, l.Do(ctx, "move-keys 7 1"))
 	left, err := from.Client().ClusterCountKeysInSlot(ctx, 7).Result()
 	must(t, err)
@@ -252,11 +253,11 @@ func testClusterOpenSlot(t *testing.T, b backend.Backend) {
 }
 
 // checkProbesNotCounted checks that the counts that lessons look at include what clients send, but not what Probe sends.
-func checkProbesNotCounted(t *testing.T, n *lab.Node, tag string) {
+func checkProbesNotCounted(t *testing.T, l *lab.Lab, n *lab.Node, tag string) {
 	t.Helper()
 	ctx := withTimeout(t, time.Minute)
 	counts := func() [3]int64 {
-		asks, err := n.Errors(ctx, "ASK")
+		asks, err := l.Parts().Clients.Errors(ctx, n.Part(), "ASK")
 		must(t, err)
 		gets, err := n.Calls(ctx, "get")
 		must(t, err)
@@ -269,9 +270,9 @@ func checkProbesNotCounted(t *testing.T, n *lab.Node, tag string) {
 	for i := range 4 {
 		gets = append(gets, []string{"GET", fmt.Sprint(tag, i)})
 	}
-	replies, err := n.Probe(ctx, append(gets, []string{"CLUSTER", "KEYSLOT", tag})...)
+	replies, err := n.Part().Probe(ctx, append(gets, []string{"CLUSTER", "KEYSLOT", tag})...)
 	must(t, err)
-	asks := len(slices.DeleteFunc(slices.Clone(replies[:4]), func(r lab.Reply) bool { return r.Err() == nil }))
+	asks := len(slices.DeleteFunc(slices.Clone(replies[:4]), func(r resp.Value) bool { return r.Err() == nil }))
 	if asks != 2 || replies[4].Int != 7 {
 		t.Errorf("the probe saw %v; want 2 errors, and slot 7", replies)
 	}
@@ -318,7 +319,7 @@ func testClusterAddNodes(t *testing.T, b backend.Backend) {
 		t.Errorf("after node-7 has left: %+v, want 7 nodes that know each other", v)
 	}
 	for _, e := range l.Events() { // three masters could have its two slots
-		if e.Kind == lab.EventMoved && e.Fields["slots"] == "0" {
+		if e.Kind == view.EventMoved && e.Fields["slots"] == "0" {
 			t.Errorf("got the event %q, want none for a move of no slots", e.Text)
 		}
 	}
@@ -341,7 +342,7 @@ func addSlowLoadingReplica(t *testing.T, l *lab.Lab, id string, master *lab.Node
 		err := n.Do(ctx, "DBSIZE").Err()
 		return err, lab.ErrorKind(err) == "LOADING"
 	})
-	must(t, n.Replicate(ctx, master))
+	must(t, l.Parts().Reshape.Replicate(ctx, n.Part(), master.Part()))
 }
 
 // testClusterInReusedDir starts a cluster again in its old folder, on other ports.
@@ -381,7 +382,7 @@ func testClusterBusCut(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, shortTimeoutCluster(), b)
 	ctx, key := withTimeout(t, time.Minute), view.KeyIn(0)
 	old := l.MasterOf(t, key)
-	must(t, l.CutOneWay("node-1", "*", view.BusLink))
+	must(t, l.Parts().Faults.CutOneWay(t.Context(), "node-1", "*", view.BusLink))
 	must(t, old.Do(ctx, "SET", key, "v").Err()) // it has not noticed the cut yet
 	now, err := l.WaitMasterOf(ctx, key, old)
 	must(t, err)

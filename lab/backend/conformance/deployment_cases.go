@@ -19,7 +19,7 @@ func testOrchestrator(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.Single().With(lab.Set("orchestrator", "yes"), lab.Set("restart-delay", "0s"), lab.Set("disk", "lost"), lab.Set("liveness", "2s"),
 		lab.Set("appendonly", "yes"), lab.Set("appendfsync", "always")), b)
 	n := l.MustNode("node-1")
-	for _, fault := range []func() error{n.Pause, func() error { return l.Rollout() }} {
+	for _, fault := range []func() error{n.Pause, func() error { return l.Parts().Faults.Rollout(t.Context()) }} {
 		mustSet(t, n, "k", "v")
 		must(t, fault())
 		must(t, l.WaitReady(withTimeout(t, waitTimeout)))
@@ -31,9 +31,9 @@ func testOrchestrator(t *testing.T, b backend.Backend) {
 
 func testEndpoint(t *testing.T, b backend.Backend) {
 	l := startWithTLSAndPassword(t, lab.OneToOne().With(lab.Set("endpoint", "master"), lab.Set("endpoint-delay", "0s")), b)
-	c := l.EndpointClient()
+	c := l.NewObserver().EndpointClient()
 	for _, step := range []struct{ mode, from, to string }{{"master", "node-1", "node-2"}, {"any-master", "node-2", "node-1"}} {
-		must(t, l.SetEndpoint(lab.Set("endpoint", step.mode)))
+		must(t, l.Parts().Faults.SetEndpoint(t.Context(), lab.Set("endpoint", step.mode)))
 		must(t, l.WaitReady(withTimeout(t, waitTimeout)))
 		must(t, l.MustNode(step.from).Do(withTimeout(t, waitTimeout), "FAILOVER").Err())
 		await(t, "the endpoint leads to "+step.to, func() (any, bool) {

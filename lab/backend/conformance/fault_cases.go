@@ -125,13 +125,13 @@ func testCutBeforeConnect(t *testing.T, b backend.Backend) {
 func testOneWayCut(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.OneToOne(), b)
 	m, r := l.MustNode("node-1"), l.MustNode("node-2")
-	wantAcks(t, m, 1, waitTimeout, 1)        // a diskless sync streams only after the first acknowledgement
-	must(t, l.CutOneWay("node-2", "node-1")) // acknowledgements get lost, data does not
+	wantAcks(t, m, 1, waitTimeout, 1)                                    // a diskless sync streams only after the first acknowledgement
+	must(t, l.Parts().Faults.CutOneWay(t.Context(), "node-2", "node-1")) // acknowledgements get lost, data does not
 	mustSet(t, m, "k", "v")
 	await(t, "the write to reach the replica", func() (any, bool) { v := mustGet(t, r, "k"); return v, v == "v" })
 	wantAcks(t, m, 1, quietPeriod, 0)
 	must(t, l.Heal())
-	must(t, l.CutOneWay("node-1", "node-2"))
+	must(t, l.Parts().Faults.CutOneWay(t.Context(), "node-1", "node-2"))
 	mustSet(t, m, "k", "w")
 	wantAcks(t, m, 1, quietPeriod, 0)
 	wantValue(t, r, "k", "v")
@@ -187,7 +187,7 @@ func testUnsupportedFaults(t *testing.T, b backend.Backend) {
 		err error
 	}{
 		{has.Faults, l.Cut("node-1", "node-2")},
-		{has.OneWay, l.CutOneWay("node-1", "node-2")},
+		{has.OneWay, l.Parts().Faults.CutOneWay(t.Context(), "node-1", "node-2")},
 		{has.Delay, l.Delay("node-1", "node-2", time.Millisecond)},
 		{has.Faults, l.Heal()},
 		{has.Pause, l.MustNode("node-1").Pause()},

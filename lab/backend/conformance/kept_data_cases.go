@@ -50,7 +50,7 @@ func testCopyHasTheMemory(t *testing.T, b backend.Backend) {
 	l, copied := endangerKey(t, b, t.TempDir()), t.TempDir()
 	l.MayBeEmpty(func() { must(t, l.Isolate("node-2", view.SentinelLink)) }) // it has the ends of the copy's own cut
 	faults := l.Faults()
-	must(t, l.CopyData(withTimeout(t, waitTimeout), copied))
+	must(t, l.Parts().Moments.CopyData(withTimeout(t, waitTimeout), copied))
 	wantEqual(t, "the state of node-2", l.MustNode("node-2").State(), view.StatePaused)
 	if got := l.Faults(); !slices.Equal(got, faults) {
 		t.Errorf("faults = %v, want %v", got, faults)

@@ -52,8 +52,8 @@ func testStartedNodesAccept(t *testing.T, b backend.Backend) {
 		if role != n.Spec().Role() || err != nil {
 			t.Errorf("%s is %q, %v; want %v, no error", n.ID(), role, err, n.Spec().Role())
 		}
-		if n.Host() != "127.0.0.1" || addrs[n.Addr()] || n.PID() <= 0 || n.State() != view.StateUp {
-			t.Errorf("%s: %s, process %d, %s; want a running node with its own port on 127.0.0.1", n.ID(), n.Addr(), n.PID(), n.State())
+		if n.Host() != "127.0.0.1" || addrs[n.Addr()] || n.Part().PID() <= 0 || n.State() != view.StateUp {
+			t.Errorf("%s: %s, process %d, %s; want a running node with its own port on 127.0.0.1", n.ID(), n.Addr(), n.Part().PID(), n.State())
 		}
 		addrs[n.Addr()] = true
 	}
@@ -104,7 +104,7 @@ func (nopCloseBackend) Close() error { return nil }
 func testNodesHaveOwnFiles(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.OneToOne(), b)
 	for _, n := range l.Nodes() {
-		for name, want := range map[string]string{"dir": n.Dir(), "logfile": filepath.Base(n.LogFile())} {
+		for name, want := range map[string]string{"dir": n.Dir(), "logfile": filepath.Base(n.Part().LogFile())} {
 			got, err := n.Do(withTimeout(t, waitTimeout), "CONFIG", "GET", name).Result()
 			if err != nil || !strings.Contains(fmt.Sprint(got), want) {
 				t.Errorf("%s: CONFIG GET %s: %v, %v; want %q", n.ID(), name, got, err, want)
@@ -166,7 +166,7 @@ func testKillLosesUnsaved(t *testing.T, b backend.Backend) {
 	mustSet(t, n, "unsaved", "1")
 	must(t, n.Kill())
 	wantEqual(t, "the state", n.State(), view.StateKilled)
-	wantEqual(t, "the PID", n.PID(), 0)
+	wantEqual(t, "the PID", n.Part().PID(), 0)
 	wantError(t, n.Kill(), "")
 	must(t, n.Restart(withTimeout(t, waitTimeout)))
 	wantValue(t, n, "saved", "1")
@@ -226,7 +226,7 @@ func testReadyMeansCaughtUp(t *testing.T, b backend.Backend) {
 func testShutdownNoticed(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.Single(), b)
 	n := l.MustNode("node-1")
-	events, cancel := l.Subscribe()
+	events, cancel := l.Parts().Fleet.Subscribe()
 	defer cancel()
 	_ = n.Do(withTimeout(t, waitTimeout), "SHUTDOWN", "NOSAVE").Err() // the connection ends
 	await(t, "the node's end", func() (any, bool) { return n.State(), n.State() == view.StateStopped })
@@ -234,7 +234,7 @@ func testShutdownNoticed(t *testing.T, b backend.Backend) {
 	for {
 		select {
 		case e := <-events:
-			if e.Kind == lab.EventExited && e.Node == "node-1" {
+			if e.Kind == view.EventExited && e.Node == "node-1" {
 				must(t, n.Restart(withTimeout(t, waitTimeout)))
 				return
 			}

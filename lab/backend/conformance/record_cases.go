@@ -11,7 +11,7 @@ import (
 // testRecord checks that each link fault meets the links that exist, and no others.
 func testRecord(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.OneToMany(2), b)
-	shop, err := l.Dial(t.Context(), "client-shop", l.MustNode("node-3").Addr())
+	shop, err := l.Parts().Clients.Dial(t.Context(), "client-shop", l.MustNode("node-3").Addr())
 	must(t, err)
 	defer func() { _ = shop.Close() }()
 	_, err = fmt.Fprint(shop, "PING\r\n")

@@ -139,7 +139,7 @@ func testTwoWatchedMasters(t *testing.T, b backend.Backend) {
 	now, err := l.WaitFailover(ctx, "a", l.MustNode("a").Addr())
 	must(t, err)
 	wantEqual(t, "the new master", now.ID(), "a-replica")
-	addr, err := l.MasterAddr(ctx, "b")
+	addr, err := l.Parts().Clients.MasterAddr(ctx, "b")
 	must(t, err)
 	wantEqual(t, "the address of b", addr, l.MustNode("b").Addr())
 }

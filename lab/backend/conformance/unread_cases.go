@@ -40,13 +40,13 @@ func testViewFollowsLogins(t *testing.T, b backend.Backend) {
 
 	send("CONFIG SET requirepass first", "CLIENT KILL TYPE normal")
 	awaitRefusal(t, l, view.RefusedLogin)
-	l.Record(n.ID(), "CONFIG SET requirepass first")
+	l.Parts().Commands.Record(n.ID(), "CONFIG SET requirepass first")
 	awaitRefusal(t, l, "")
 
 	const addUser = "ACL SETUSER admin on >second +@all ~*"
 	send(addUser, "ACL SETUSER default -info")
 	awaitRefusal(t, l, view.RefusedPermission)
-	l.Record(n.ID(), addUser)
+	l.Parts().Commands.Record(n.ID(), addUser)
 	awaitRefusal(t, l, "")
 
 	send("ACL DELUSER admin", "ACL SETUSER default +@all", "CONFIG SET requirepass third", "CONFIG REWRITE")

@@ -95,7 +95,7 @@ func testViewWithPassword(t *testing.T, b backend.Backend) {
 
 func testReadyNamesWhatIsMissing(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.OneToMany(2), b)
-	for _, p := range l.Ready() {
+	for _, p := range l.Parts().Launch.Conditions() {
 		if !p.OK || p.Detail != "" {
 			t.Errorf("ready, but %+v; want every condition met", p)
 		}
@@ -110,7 +110,7 @@ func testReadyNamesWhatIsMissing(t *testing.T, b backend.Backend) {
 
 func testEventsInOrder(t *testing.T, b backend.Backend) {
 	l := lab.Run(t, lab.Single(), b)
-	sub, cancel := l.Subscribe()
+	sub, cancel := l.Parts().Fleet.Subscribe()
 	n := l.MustNode("node-1")
 	must(t, n.Kill())
 	must(t, n.Restart(withTimeout(t, waitTimeout)))
@@ -121,7 +121,7 @@ func testEventsInOrder(t *testing.T, b backend.Backend) {
 			kinds = append(kinds, e.Kind)
 		}
 	}
-	want := []string{lab.EventStarted, lab.EventKilled, lab.EventStarted, "lesson.note"}
+	want := []string{view.EventStarted, view.EventKilled, view.EventStarted, "lesson.note"}
 	wantEqual(t, "the events", fmt.Sprint(kinds), fmt.Sprint(want))
 	last := uint64(0)
 	for _, e := range l.Events() {
@@ -209,7 +209,7 @@ func testCurrentMaster(t *testing.T, b backend.Backend) {
 	wantEqual(t, "the first master", l.Master(t).ID(), first.ID())
 	wantNoMaster := func(want string) {
 		t.Helper()
-		_, err := l.FindMaster(t.Context())
+		_, err := l.Parts().Fleet.FindMaster(t.Context())
 		wantError(t, err, want)
 	}
 	must(t, second.Do(t.Context(), "REPLICAOF", "NO", "ONE").Err())

@@ -38,7 +38,9 @@ func grpcOrders(t *testing.T, l *lab.Lab) {
 	go server.Serve(ln)
 	defer server.Stop()
 	conn, err := grpc.NewClient("passthrough:///"+ln.Addr().String(), grpc.WithTransportCredentials(insecure.NewCredentials()),
-		grpc.WithContextDialer(func(ctx context.Context, addr string) (net.Conn, error) { return l.Dial(ctx, "client-web", addr) }))
+		grpc.WithContextDialer(func(ctx context.Context, addr string) (net.Conn, error) {
+			return l.Dialer("client-web")(ctx, "tcp", addr)
+		}))
 	if err != nil {
 		t.Fatal(err)
 	}

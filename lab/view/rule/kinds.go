@@ -62,7 +62,7 @@ func EffectOf(rules []Rule, from, to string, class Class) Effect {
 
 // kindSpec describes a kind of rule. A new kind needs a row at the end of kinds, and code for the effect of its condition: on bytes in
 // netfault/flow.go, and on new connections in netfault/fabric.go (handshake). It also needs its entries in
-// lab/command_table.go. Links show the size of the fault, or a cut if it has none: see faultMark in tui/internal/draw/topo/link_faults.go.
+// lab/internal/part/faults/links.go. Links show the size of the fault, or a cut if it has none: see faultMark in tui/internal/draw/topo/link_faults.go.
 type kindSpec struct {
 	name               Kind
 	label              say.Text

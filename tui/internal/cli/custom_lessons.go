@@ -14,9 +14,9 @@ import (
 	"redislab/exercises"
 	"redislab/exercises/kit"
 	"redislab/exercises/own"
-	"redislab/lab"
 	"redislab/lab/backend"
 	"redislab/lab/base/textfile"
+	"redislab/lab/commands"
 	"redislab/lab/inproc"
 	"redislab/lab/say"
 	"redislab/node/engine/command"
@@ -231,7 +231,7 @@ func printMistakes(out io.Writer, lang kit.Lang, dir string, mistakes []own.Mist
 func mistakesOf(sum headless.Summary, lessons *own.Lessons) (mistakes []own.Mistake) {
 	for _, l := range sum.Lessons {
 		for _, r := range l.Refused {
-			if l.Status != "passed" || lab.IsMalformed(r.Reply) { // a lesson that passes may well show other errors
+			if l.Status != "passed" || commands.IsMalformed(r.Reply) { // a lesson that passes may well show other errors
 				text := kit.Textf("%s refuses %s: %s. If that is meant, add \"check refused %[1]s %[4]s\"",
 					"%s 拒绝了 %s：%s。如果是有意为之，请加上 \"check refused %[1]s %[4]s\"", r.Node, r.Command, r.Reply, strings.Split(r.Reply, " ")[0])
 				mistakes = append(mistakes, own.Mistake{File: r.File, Line: r.Line, Text: text.En, Zh: text.Zh})

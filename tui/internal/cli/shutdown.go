@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"redislab/lab"
+	"redislab/lab/backend/owner"
 	"redislab/lab/say"
 	"redislab/tui/internal/lesson/headless"
 	"redislab/tui/internal/ui/i18n"
@@ -82,7 +82,7 @@ func delayExit(ctx context.Context) (release func()) {
 // exit ends the program, and removes what labs that are still open would leave behind.
 func (s *forcedExiter) exit(code int) {
 	s.exitMu.Lock() // never unlocked: a second caller must not cut the removal short
-	lab.RemoveLeftovers(os.TempDir(), lab.Owner())
+	owner.RemoveLeftovers(os.TempDir(), owner.ProcessTag())
 	if s.hasClosedOutput.Load() {
 		code = exitClosedOutput
 	}

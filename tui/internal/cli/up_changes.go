@@ -32,7 +32,7 @@ func printLabChanges(ctx context.Context, w io.Writer, l *lab.Lab, events <-chan
 // describeChange returns "" for any other event.
 func describeChange(l *lab.Lab, e view.Event, lang say.Lang) string {
 	switch e.Kind {
-	case lab.EventKilled, lab.EventStopped, lab.EventExited, lab.EventStarted:
+	case view.EventKilled, view.EventStopped, view.EventExited, view.EventStarted:
 		return e.In(lang)
 	}
 	n := l.Node(e.Node)

@@ -35,7 +35,7 @@ func (w lineWriter) next() string {
 }
 
 func wantChanges(t *testing.T, l *lab.Lab, cases []changeCase) {
-	events, unsubscribe := l.Subscribe()
+	events, unsubscribe := l.Parts().Fleet.Subscribe()
 	defer unsubscribe()
 	lines := make(lineWriter, 100)
 	go printLabChanges(t.Context(), lines, l, events, say.En)

@@ -171,7 +171,7 @@ func (f *upFlags) serve(cmd *cobra.Command, l *lab.Lab) error {
 		return waitForSignal(f.ctx, func() error { return json.NewEncoder(out).Encode(s.Info()) })
 	}
 	printContainers(f.ctx, cmd.ErrOrStderr(), l.Backend(), f.control.Lang) // scripts search stdout for nodes' names
-	events, unsubscribe := l.Subscribe()
+	events, unsubscribe := l.Parts().Fleet.Subscribe()
 	defer unsubscribe()
 	return waitForSignal(f.ctx, func() error {
 		err := headless.PrintNodes(out, l, s, f.control.Lang)

@@ -24,7 +24,7 @@ func asPublished(l *lab.Lab) (o watch.Options) {
 		if inner[addr] == "" {
 			return nil, &net.OpError{Op: "dial", Err: syscall.ENETUNREACH}
 		}
-		return l.Dial(ctx, lab.ClientEnd, inner[addr])
+		return l.Parts().Clients.Dial(ctx, lab.ClientEnd, inner[addr])
 	}
 	for i, n := range l.Nodes() {
 		target := collect.Options{Addr: fmt.Sprint("127.0.0.1:", 40001+i), Dial: o.Connect.Dial}

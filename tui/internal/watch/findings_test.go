@@ -168,7 +168,7 @@ func TestRetiredAddressGetsNoPassword(t *testing.T) {
 		logins := make(chan string, 1000)
 		o := watch.Options{Connect: collect.Options{Login: collect.Login{Password: "secret"}}}
 		o.Connect.Dial = func(ctx context.Context, _, addr string) (net.Conn, error) {
-			conn, err := l.Dial(ctx, lab.ClientEnd, addr)
+			conn, err := l.Parts().Clients.Dial(ctx, lab.ClientEnd, addr)
 			return dialLog{conn, addr, logins}, err
 		}
 		w := watchByName(t, l, o, "node-1")

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/base/textfile"
 	"redislab/lab/evidence"
 	"redislab/lab/inproc"
 	"redislab/lab/view"
@@ -81,8 +82,8 @@ func withLogFiles(l *lab.Lab) watch.Options {
 		s, err := scan()
 		for i := range s.Servers {
 			p := &s.Servers[i]
-			p.Output = l.Nodes()[p.PID-100].LogFile()
-			pid, _, _ := strings.Cut(strings.Join(lab.Tail(p.Output, 1), ""), ":")
+			p.Output = l.Nodes()[p.PID-100].Part().LogFile()
+			pid, _, _ := strings.Cut(strings.Join(textfile.Tail(p.Output, 1), ""), ":")
 			p.PID, _ = strconv.Atoi(pid) // the test checks that watch has read logs
 		}
 		return s, err

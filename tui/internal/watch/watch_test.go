@@ -38,7 +38,9 @@ type watched struct {
 }
 
 func dialerOf(l *lab.Lab) func(context.Context, string, string) (net.Conn, error) {
-	return func(ctx context.Context, _, addr string) (net.Conn, error) { return l.Dial(ctx, lab.ClientEnd, addr) }
+	return func(ctx context.Context, _, addr string) (net.Conn, error) {
+		return l.Parts().Clients.Dial(ctx, lab.ClientEnd, addr)
+	}
 }
 
 func startWatching(t *testing.T, l *lab.Lab, o watch.Options) *watched {

@@ -228,7 +228,7 @@ func (o *operator) gather(in *evidence.Input) {
 		o.must(in.AddPaths(dir))
 	}
 	for _, n := range o.Nodes() {
-		o.must(in.AddPaths(n.LogFile()))
+		o.must(in.AddPaths(n.Part().LogFile()))
 	}
 	o.must(in.AddPaths(o.files...))
 }

@@ -41,7 +41,7 @@ func incidents() []incident {
 				o.ask(n, "SHUTDOWN SAVE")
 				o.awaitExit(n)
 			}
-			o.must(o.NewIPs(o.ctx, o.Nodes()...))
+			o.must(o.Do(o.ctx, "new-ip *"))
 			for _, n := range o.Nodes() {
 				o.await(n, "CLUSTER NODES", `(?s)fail.*fail`)
 			}
@@ -53,8 +53,8 @@ func incidents() []incident {
 				o.ask(n, "SHUTDOWN SAVE")
 				o.awaitExit(n)
 			}
-			o.must(a.TakeIP(o.ctx, b))
-			o.must(b.TakeIP(o.ctx, a))
+			o.must(a.Part().TakeIP(o.ctx, b.Part()))
+			o.must(b.Part().TakeIP(o.ctx, a.Part()))
 			o.must(c.Restart(o.ctx))
 			o.await(a, "CLUSTER NODES", "noaddr")
 			o.await(b, "CLUSTER NODES", "noaddr")
@@ -251,7 +251,7 @@ func incidents() []incident {
 		}},
 		{"no append", "repair-disk", "aof-failed", single, func(o *operator) {
 			o.enableAOF()
-			limit := fmt.Sprint(testset.Peer(o.T, "prlimit"), " --pid ", o.master.PID(), " --fsize=")
+			limit := fmt.Sprint(testset.Peer(o.T, "prlimit"), " --pid ", o.master.Part().PID(), " --fsize=")
 			o.shell(limit + "100000:")
 			o.send(o.master, "SET large "+strings.Repeat("x", 200000))
 			o.await(o.master, "SET probe 1", "MISCONF")
@@ -403,7 +403,7 @@ func (o *operator) deleteSlot(slot int) {
 func hangsIn(commands string) func(*operator) {
 	return func(o *operator) {
 		o.send(o.master, "CONFIG SET lua-time-limit 10")
-		conn, err := o.Dial(o.ctx, "client", o.master.Addr())
+		conn, err := o.Parts().Clients.Dial(o.ctx, "client", o.master.Addr())
 		o.must(err)
 		o.Cleanup(func() { conn.Close() })
 		fmt.Fprint(conn, commands+"\r\n")

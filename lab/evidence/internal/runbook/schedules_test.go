@@ -131,7 +131,7 @@ func (r *trial) play(line string) {
 		}
 		time.Sleep(time.Until(end))
 	case isForNode:
-		replies, err := r.MustNode(id).Probe(r.ctx, words[1:])
+		replies, err := r.MustNode(id).Part().Probe(r.ctx, words[1:])
 		r.must(err)
 		if err := replies[0].Err(); err != nil {
 			r.Logf("%s: %v", line, err)
@@ -157,9 +157,9 @@ func (r *trial) writeEverywhere() {
 		group.Go(func() {
 			ctx, cancel := context.WithTimeout(r.ctx, writeTimeout)
 			defer cancel()
-			role, err := n.Probe(ctx, []string{"ROLE"})
+			role, err := n.Part().Probe(ctx, []string{"ROLE"})
 			if err == nil && slices.Contains(role[0].Strings(), "master") {
-				_, _ = n.Probe(ctx, sets[1:]...)
+				_, _ = n.Part().Probe(ctx, sets[1:]...)
 				n.Do(ctx, "SET", sets[0][1], "1") // unlike a probe, this write meets faults such as lose-reply
 			}
 		})
@@ -304,7 +304,7 @@ func (r *trial) memory(n *lab.Node) keySet {
 		if n.Spec().Sentinel || n.State() != view.StateUp {
 			return true
 		}
-		replies, err := n.Probe(r.ctx, []string{"KEYS", "*"})
+		replies, err := n.Part().Probe(r.ctx, []string{"KEYS", "*"})
 		if err != nil || replies[0].Err() != nil { // it may be loading
 			return false
 		}

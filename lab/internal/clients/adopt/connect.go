@@ -3,10 +3,8 @@ package adopt
 import (
 	"cmp"
 	"context"
-	"io"
 	"net"
 	"reflect"
-	"sync"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -122,19 +120,3 @@ func isStandIn(dial Dialer) bool {
 
 // ErrKilled is what a swept client gets for a dial once it has died.
 var ErrKilled = say.Errorf("the sweep has killed this client", "注入的故障已终止这个客户端")
-
-// sweptDialers has a func() Dialer for each lab of a sweep. It is global because Lab.Adopt gets nothing of the case.
-var sweptDialers sync.Map
-
-// Sweep makes a lab connect its clients without a Dialer through the results of newDialer, until stop is called.
-func Sweep(lab io.Closer, newDialer func() Dialer) (stop func()) {
-	sweptDialers.Store(lab, newDialer)
-	return func() { sweptDialers.Delete(lab) }
-}
-
-// SweptDialer returns the function that [Sweep] has got for a lab, or nil.
-func SweptDialer(lab io.Closer) func() Dialer {
-	found, _ := sweptDialers.Load(lab)
-	newDialer, _ := found.(func() Dialer)
-	return newDialer
-}

@@ -10,7 +10,7 @@ import (
 // Softening is a way in which the lab makes a fault milder, mostly to keep simulated time going.
 type Softening string
 
-// The softenings. The first is what Lab.SoftenedDials counts.
+// The softenings. The first is what clients.Part.SoftenedDials counts.
 const (
 	FailedDial      Softening = "failed-dial"
 	FailedHandshake Softening = "failed-handshake"

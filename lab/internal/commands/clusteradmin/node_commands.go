@@ -96,3 +96,6 @@ func toValue(reply any) resp.Value {
 	}
 	return resp.Value{Kind: resp.BulkString, Text: fmt.Sprint(reply)}
 }
+
+// MaxOpenSlots is the largest number of slots that are open at once.
+const MaxOpenSlots = 64

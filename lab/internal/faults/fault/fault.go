@@ -1,5 +1,5 @@
-// Package fault has the parts of an entry in the table of commands that the menu and the search read. It also knows which Redis commands
-// are faults. The table itself is in lab/command_table.go.
+// Package fault describes a fault or another command as plain data, for the parser, the menu, the search and the manual.
+// It also knows which Redis commands are faults.
 package fault
 
 import (

@@ -5,15 +5,15 @@
 //		fmt.Println(e.Line, e.Outcome)
 //	}
 //
-// Every fault and repair gets here through record in lab/fault_record.go, whether it comes from a Go method, a
+// Every fault and repair gets here through Record in lab/internal/part/audit, whether it comes from a Go method, a
 // command, HTTP or a scenario. The fabric, the disks, the name service and the injected answers each count what their
 // faults meet. Every verdict reads this record, and none infers from a line's text whether a fault struck.
 //
 // Lab.Bind ties the record to a Go test, however the lab was started. docker/same_verdicts_test.go runs one table of
 // tests through every way to start a lab.
 //
-// A new fault says what it must meet in its entry in lab/command_table.go. lab/fault_record_test.go fails until the
-// fault has an example that strikes, one that doesn't, and a working undo.
+// A new fault says what it must meet in its record in lab/internal/part/faults. The tests there fail until the record
+// has an example that strikes, one that doesn't, and a working undo.
 package faultlog
 
 import (

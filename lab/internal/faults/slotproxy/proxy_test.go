@@ -18,7 +18,7 @@ func TestProxyRoutesByKey(t *testing.T) {
 
 func checkRoutes(t *testing.T, setting backend.Directive) {
 	inproc.Simulate(t, lab.Cluster(3, 0, setting), func(t *testing.T, l *lab.Lab) {
-		addr, err := l.StartProxy()
+		addr, err := l.Parts().Clients.StartProxy()
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -41,7 +41,7 @@ func checkRoutes(t *testing.T, setting backend.Directive) {
 				t.Errorf("%s = %q, %v, last node %s; want %q, %s", c.command, reply, err, node, c.reply, c.lastNode)
 			}
 		}
-		l.StopProxy()
+		l.Parts().Clients.StopProxy()
 		if l.View(t.Context()).Proxy != nil {
 			t.Error("the view has a proxy that was stopped")
 		}
@@ -50,11 +50,11 @@ func checkRoutes(t *testing.T, setting backend.Directive) {
 
 func TestProxyTakesInlineCommands(t *testing.T) {
 	inproc.Simulate(t, lab.Cluster(3, 0), func(t *testing.T, l *lab.Lab) {
-		addr, err := l.StartProxy()
+		addr, err := l.Parts().Clients.StartProxy()
 		if err != nil {
 			t.Fatal(err)
 		}
-		c, err := l.Dial(t.Context(), "client", addr)
+		c, err := l.Parts().Clients.Dial(t.Context(), "client", addr)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+
+	"redislab/lab/base/textfile"
 )
 
 // Resolve returns the file that the directives dir and logfile name for a node that starts in nodeDir. It returns "" unless that is a
@@ -75,7 +77,7 @@ func (h *History) Recent(fallback string, maxBytes int64) []string {
 	h.mu.Lock()
 	mark := h.marks[path]
 	h.mu.Unlock()
-	return readEnd(path, mark, maxBytes)
+	return textfile.ReadEnd(path, mark, maxBytes)
 }
 
 // Latest returns the last file of All.

@@ -67,3 +67,12 @@ func hostRackDistance(a, b string) int {
 	}
 	return 2
 }
+
+// Planned returns the plan with the masters, slots and replicas that redis-cli --cluster create would choose.
+func (p Plan) Planned(replicas int) (Plan, error) {
+	p = p.Clone()
+	if err := PlanSlotsAndReplicas(p.Nodes, replicas); err != nil {
+		return Plan{}, err
+	}
+	return p, nil
+}

@@ -15,7 +15,7 @@ import (
 // Call is a call of package lab from outside.
 type Call struct {
 	Method   string // the one that was called from outside
-	IsNested bool   // it has called another exported method, or is not exported itself
+	IsNested bool   // the lab acts for another call, or for nobody: see [Nested]
 
 	at      runtime.Frame // the caller
 	isGo    bool          // at is a go statement
@@ -26,21 +26,20 @@ type Call struct {
 const maxFrames = 32
 
 // Find returns the call of package lab that is under way in this goroutine.
-func Find() Call {
+func Find() Call { return find() }
+
+func find() Call {
+	const skipped = 3 // runtime.Callers, find, and this package's exported function
 	callers := make([]uintptr, maxFrames)
-	c := Call{callers: callers[:runtime.Callers(2, callers)]}
-	exported := 0
+	c := Call{callers: callers[:runtime.Callers(skipped, callers)]}
 	for f := range c.frames {
-		if !frontDoor.Has(f.Function) {
+		if !isInside(f) {
 			c.at = f
 			break
 		}
 		c.Method = f.Function[strings.LastIndexByte(f.Function, '.')+1:]
-		if token.IsExported(c.Method) {
-			exported++
-		}
 	}
-	c.IsNested = exported > 1 || !token.IsExported(c.Method)
+	c.IsNested = !token.IsExported(c.Method)
 	if c.at.Function == "runtime.goexit" && token.IsExported(c.Method) {
 		c.at, c.isGo = goStatement(), true
 	}
@@ -85,7 +84,7 @@ func (c Call) Beyond(code Code) Call {
 		if !c.IsFrom(code) {
 			break
 		}
-		if !frontDoor.Has(f.Function) {
+		if !isInside(f) {
 			c.at = f
 		}
 	}

@@ -2,6 +2,7 @@ package caller
 
 import (
 	"reflect"
+	"runtime"
 	"strings"
 )
 
@@ -31,6 +32,8 @@ const (
 	PracticeShop Code = "exercises/practice/shop."
 
 	frontDoor Code = "lab."
+	parts     Code = "lab/internal/part/"
+	language  Code = "lab/commands."
 	machinery Code = "lab/internal/"
 )
 
@@ -38,6 +41,12 @@ const (
 func (c Code) Has(function string) bool {
 	rest, ok := strings.CutPrefix(function, module)
 	return ok && strings.HasPrefix(rest, string(c))
+}
+
+// isInside reports whether a frame belongs to package lab or to one of its parts. Their tests count as users.
+func isInside(f runtime.Frame) bool {
+	isLabs := frontDoor.Has(f.Function) || parts.Has(f.Function) || language.Has(f.Function)
+	return isLabs && !strings.HasSuffix(f.File, "_test.go")
 }
 
 // IsOurs reports whether a function of a stack trace belongs to Redis Lab. A user's module may lie below our path.

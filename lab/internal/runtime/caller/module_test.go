@@ -18,6 +18,7 @@ func TestEveryCodeIsWhereItsPathSays(t *testing.T) {
 		Sweep: "type Case struct", SweepCase: "type Case struct", Search: "func leakedGoroutines(",
 		InProcess: "func Simulate(", Network: "type Fabric struct", NodeParts: "type clusterFile struct",
 		PracticeShop: "func labEnv(", frontDoor: "type Lab struct", machinery: "type Orchestrator struct",
+		parts: "type Fleet struct", language: "type Scenario struct",
 	} {
 		folder, _, isOnePackage := strings.Cut(string(code), ".")
 		if !declares(t, root, path.Clean(folder), !isOnePackage, declaration) {

@@ -38,7 +38,7 @@ func (c Call) Statement() (at string, use Use) {
 		deferring = c.frames
 	}
 	for frame := range deferring {
-		if frontDoor.Has(frame.Function) {
+		if isInside(frame) {
 			continue
 		}
 		if line := parseAt(frame).deferOf(c.Method); line > 0 {

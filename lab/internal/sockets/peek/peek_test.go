@@ -78,7 +78,7 @@ func TestCacheIsInvalidated(t *testing.T) {
 			})
 		}},
 		{"cluster", lab.Cluster(3, 0), func(l *lab.Lab, cache *config) redis.UniversalClient {
-			o := l.ClusterOptions("client")
+			o := l.Parts().Clients.ClusterOptions("client")
 			o.Protocol, o.ClientSideCacheConfig = 3, cache
 			return redis.NewClusterClient(o)
 		}},
@@ -224,7 +224,7 @@ func TestTappedCacheInRealTime(t *testing.T) {
 		idle.Watch(t) // which makes the lab tap its connections
 		l := inproc.Run(t, topology)
 		r, w := cachingClient(l, func(ctx context.Context, _, addr string) (net.Conn, error) {
-			conn, err := l.Dial(ctx, "client", addr)
+			conn, err := l.Parts().Clients.Dial(ctx, "client", addr)
 			if err != nil {
 				return nil, err
 			}

@@ -208,7 +208,7 @@ func (c *clusterSoakRun) startFailover(ctx context.Context, n int) error {
 	if err != nil {
 		return err
 	}
-	replicas, err := c.lab.FindReplicas(ctx, old)
+	replicas, err := c.lab.Parts().Fleet.FindReplicas(ctx, old.Part())
 	if err != nil || len(replicas) == 0 {
 		return err
 	}
@@ -217,7 +217,7 @@ func (c *clusterSoakRun) startFailover(ctx context.Context, n int) error {
 	}
 	c.changeResult = make(chan error, 1)
 	go func() {
-		err := replicas[0].Do(ctx, "CLUSTER", "FAILOVER").Err()
+		err := c.lab.Node(replicas[0].ID()).Do(ctx, "CLUSTER", "FAILOVER").Err()
 		if err == nil {
 			_, err = c.lab.WaitMasterOf(ctx, key, old)
 		}
@@ -325,14 +325,14 @@ func (c *clusterSoakRun) compareData(ctx context.Context) error {
 }
 
 func (c *clusterSoakRun) checkReplicas(ctx context.Context, master *lab.Node) error {
-	replicas, err := c.lab.FindReplicas(ctx, master)
+	replicas, err := c.lab.Parts().Fleet.FindReplicas(ctx, master.Part())
 	if err != nil {
 		return err
 	}
 	want := master.Do(ctx, "DEBUG", "DIGEST").Val()
 	for _, r := range replicas {
 		err := pollUntilOK(func() error {
-			if got := r.Do(ctx, "DEBUG", "DIGEST").Val(); got != want {
+			if got := c.lab.Node(r.ID()).Do(ctx, "DEBUG", "DIGEST").Val(); got != want {
 				return failf("digest of a cluster's replica", "%s has %v, %s %v", r.ID(), got, master.ID(), want)
 			}
 			return nil

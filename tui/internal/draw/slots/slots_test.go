@@ -48,7 +48,7 @@ func (u *slotsDriver) refresh() *slotsDriver {
 	u.m.SetView(u.l.View(u.Context()), topo.Stage{})
 	if q, ok := u.m.NextQuery(false); ok {
 		u.m.SetResult(q.Run(u.Context(), func(ctx context.Context, node string, commands ...[]string) ([]resp.Value, error) {
-			return u.l.MustNode(node).Probe(ctx, commands...)
+			return u.l.MustNode(node).Part().Probe(ctx, commands...)
 		}))
 	}
 	return u

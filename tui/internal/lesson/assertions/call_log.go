@@ -31,7 +31,7 @@ type callSeries struct {
 	count   int
 }
 
-// Add is a lab.CallFunc.
+// Add is a callopt.CallFunc.
 func (l *CallLog) Add(node string, cmd redis.Cmder, err error) {
 	if cmd.Name() == "cluster" || cmd.Name() == "command" { // go-redis sends these by itself
 		return

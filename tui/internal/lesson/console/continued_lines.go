@@ -8,7 +8,7 @@ import (
 
 	"mvdan.cc/sh/v3/syntax"
 
-	"redislab/lab"
+	"redislab/lab/commands"
 )
 
 // maxCommandLines limits the lines of one command, because all of them are parsed again with each new one.
@@ -28,7 +28,7 @@ type commandLines []string
 func (c commandLines) with(line string) commandLines {
 	if len(c) > 0 {
 		first := strings.TrimSpace(c[0])
-		if _, hasShellPrompt := lab.CutShellPrompt(first); hasShellPrompt || hasNodePrompt(first) {
+		if _, hasShellPrompt := commands.CutShellPrompt(first); hasShellPrompt || hasNodePrompt(first) {
 			line = continuationPromptPattern.ReplaceAllString(line, "")
 		}
 	}
@@ -49,13 +49,13 @@ func (m Model) join(lines commandLines) (command string, isComplete bool) {
 	if isComment { // or, after root's prompt, a program that we don't know
 		body = first
 	}
-	body, hasShellPrompt := lab.CutShellPrompt(body)
+	body, hasShellPrompt := commands.CutShellPrompt(body)
 	start := strings.LastIndex(lines[0], body)
 	if body == "" || start < 0 { // a bare prompt, or prose that stands for a command
 		return strings.TrimSpace(text), true
 	}
 	prompt, text := text[:start], text[start:]
-	isShell := hasShellPrompt || lab.IsProgramLine(text) || foreignShellPattern.MatchString(text)
+	isShell := hasShellPrompt || commands.IsProgramLine(text) || foreignShellPattern.MatchString(text)
 	joined, end := joinLines(text, isShell)
 	command = strings.TrimSpace(prompt + joined)
 	switch {

@@ -9,7 +9,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/commands"
 	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/tui/internal/lesson/transcript"
@@ -164,7 +164,7 @@ func (m Model) echo(line string, to addressedLine) transcript.Command {
 	switch {
 	case to.problem != "" || to.text == "":
 		return transcript.Command{Prompt: m.Prompt(), Line: line}
-	case lab.IsProgramLine(to.text):
+	case commands.IsProgramLine(to.text):
 		return transcript.Command{Prompt: "$ ", Line: to.text}
 	case m.isForLab(to.text):
 		to.at = m.labIndex()
@@ -174,7 +174,7 @@ func (m Model) echo(line string, to addressedLine) transcript.Command {
 
 // startLine runs a line in the background.
 func (m Model) startLine(line addressedLine) (Model, tea.Cmd) {
-	if err := lab.CheckBraces(line.text); err != nil {
+	if err := commands.CheckBraces(line.text); err != nil {
 		m.log.Reply("(error) " + say.In(m.lang, err))
 		return m, nil
 	}

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"strings"
 
-	"redislab/lab"
+	"redislab/lab/commands"
 	"redislab/lab/say"
 	"redislab/node/resp"
 )
@@ -17,7 +17,7 @@ var errInvalidArguments = errors.New("Invalid argument(s)") //nolint:staticcheck
 
 // parse reads a line for a node: a command, and any filters after it.
 func (c *command) parse(line string) error {
-	line, filter, err := lab.CutGrep(line)
+	line, filter, err := commands.CutGrep(line)
 	if err != nil {
 		return say.Errorf("(error) %w", "(error) %w", err)
 	}

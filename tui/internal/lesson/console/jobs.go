@@ -12,7 +12,8 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"redislab/lab"
+	"redislab/lab/callopt"
+	"redislab/lab/commands"
 	"redislab/lab/say"
 	"redislab/tui/internal/lesson/transcript"
 	"redislab/tui/internal/ui/i18n"
@@ -73,10 +74,10 @@ func (j *job) run(ctx context.Context, t Target, lang say.Lang) {
 			return "", ctx.Err()
 		}
 	}
-	terminal := lab.Terminal{Node: j.node, Lang: lang, Out: j, Ask: ask, HidesState: j.hidesState}
-	out, err := t.Line(lab.WithTerminal(ctx, terminal), j.line)
+	terminal := callopt.Terminal{Node: j.node, Lang: lang, Out: j, Ask: ask, HidesState: j.hidesState}
+	out, err := t.Line(callopt.WithTerminal(ctx, terminal), j.line)
 	msg := DoneMsg{Target: t.ID, Output: out, job: j, command: command{args: strings.Fields(j.line), typed: j.line}}
-	switch exit := new(lab.ExitError); {
+	switch exit := new(commands.ExitError); {
 	case ctx.Err() != nil:
 		msg.Output, msg.GivenUp = i18n.ConsoleStopped.In(lang), true
 	case errors.As(err, &exit):
@@ -84,7 +85,7 @@ func (j *job) run(ctx context.Context, t Target, lang say.Lang) {
 	case err != nil:
 		msg.Output = "(error) " + say.In(lang, err)
 	default:
-		msg.isPrinted = lab.IsProgramLine(j.line)
+		msg.isPrinted = commands.IsProgramLine(j.line)
 	}
 	j.done <- msg
 }

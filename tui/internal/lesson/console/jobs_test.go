@@ -24,13 +24,15 @@ type labConsole struct {
 }
 
 func newLabConsole(t *testing.T, l *lab.Lab) *labConsole {
-	dial := func(ctx context.Context, addr string) (net.Conn, error) { return l.Dial(ctx, lab.ClientEnd, addr) }
+	dial := func(ctx context.Context, addr string) (net.Conn, error) {
+		return l.Parts().Clients.Dial(ctx, lab.ClientEnd, addr)
+	}
 	c := &labConsole{New(dial, say.En, transcript.New()), t, make(chan tea.Msg, 16)}
 	var targets []Target
 	for _, n := range l.Nodes() {
 		targets = append(targets, Target{ID: n.ID(), Addr: n.Addr()})
 	}
-	c.SetTargets(append(targets, Target{ID: "lab", Line: l.Exec, Complete: l.Shell().Completions}))
+	c.SetTargets(append(targets, Target{ID: "lab", Line: l.Exec, Complete: l.Parts().Commands.Shell().Completions}))
 	t.Cleanup(func() { c.Close(); synctest.Wait() })
 	return c
 }

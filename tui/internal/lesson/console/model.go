@@ -23,7 +23,7 @@ type Target struct {
 	Line     func(ctx context.Context, line string) (string, error)
 	Names    []string // what a line for the lab may name beside nodes: zones and hosts
 
-	Complete func(node, line string) []string // see lab.Lab.Shell; may be nil
+	Complete func(node, line string) []string // see commands.Part.Shell; may be nil
 }
 
 // Model is the console: a prompt at one of several targets. It writes commands and replies to a transcript.

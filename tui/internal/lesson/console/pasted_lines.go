@@ -8,7 +8,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"redislab/lab"
+	"redislab/lab/commands"
 	"redislab/lab/view"
 	"redislab/tui/internal/ui/i18n"
 )
@@ -59,14 +59,14 @@ func (m Model) readLine(line string) inputLine {
 		in.text = strings.TrimSpace("@" + found[1] + " " + line[len(found[0]):])
 		return in
 	}
-	rest, hasPrompt := lab.CutShellPrompt(line)
+	rest, hasPrompt := commands.CutShellPrompt(line)
 	if !hasPrompt {
 		return in
 	}
 	verb, _, _ := strings.Cut(rest, " ")
 	isCommand := slices.Contains(m.knownCommands, strings.ToLower(verb)) && (verb == strings.ToLower(verb) || verb == strings.ToUpper(verb))
 	switch {
-	case lab.IsProgramLine(rest), isCommand, isExit(rest), verb == "kill", verb == "clear", strings.HasPrefix(rest, "@"):
+	case commands.IsProgramLine(rest), isCommand, isExit(rest), verb == "kill", verb == "clear", strings.HasPrefix(rest, "@"):
 		in.text = rest
 	case rest == "", strings.HasPrefix(line, "#"):
 		in.text = ""
@@ -76,7 +76,7 @@ func (m Model) readLine(line string) inputLine {
 
 // isReply reports whether a line of a transcript has no prompt.
 func isReply(line string) bool {
-	_, hasShellPrompt := lab.CutShellPrompt(line)
+	_, hasShellPrompt := commands.CutShellPrompt(line)
 	isHeading := strings.HasPrefix(line, "#") // as in INFO
 	return !hasNodePrompt(line) && (!hasShellPrompt || isHeading)
 }
@@ -121,10 +121,10 @@ func (m Model) isForLab(line string) bool {
 	if m.labIndex() < 0 {
 		return false
 	}
-	if lab.IsProgramLine(line) || killPattern.MatchString(line) {
+	if commands.IsProgramLine(line) || killPattern.MatchString(line) {
 		return true
 	}
-	spec, args := lab.LookupCommand(line)
+	spec, args := commands.Lookup(line)
 	if spec.Name == "" || slices.Contains(m.knownCommands, spec.Name) {
 		return false
 	}
@@ -148,7 +148,7 @@ func (m *Model) adviceFor(msg DoneMsg) string {
 	if m.labIndex() < 0 || msg.job != nil || len(msg.args) == 0 || !isUnknown && !msg.unreachable {
 		return ""
 	}
-	if spec, args := lab.LookupCommand(msg.Line()); spec.Name != "" && !slices.Contains(m.knownCommands, spec.Name) {
+	if spec, args := commands.Lookup(msg.Line()); spec.Name != "" && !slices.Contains(m.knownCommands, spec.Name) {
 		forLab := "@" + m.targets[m.labIndex()].ID + " " + m.workingLabLine(spec, args, msg.Target)
 		return i18n.ConsoleLabCommandHint.In(m.lang) + forLab
 	}
@@ -165,13 +165,13 @@ func (m *Model) adviceFor(msg DoneMsg) string {
 
 // workingLabLine returns a lab command as it was typed at a node if the lab would accept it. Otherwise it returns the command for that
 // node, or the usage.
-func (m *Model) workingLabLine(spec lab.CommandSpec, args []string, node string) string {
+func (m *Model) workingLabLine(spec commands.Spec, args []string, node string) string {
 	line := strings.Join(append([]string{spec.Name}, args...), " ")
 	names := slices.Concat(m.targetNames(""), m.targets[m.labIndex()].Names, []string{string(view.Master), "*"})
 	isStranger := func(word string) bool {
 		return !slices.Contains(names, word) && !strings.HasPrefix(word, "key:") && !strings.HasPrefix(word, "slot:")
 	}
-	switch _, err := lab.ParseCommand(line); {
+	switch _, err := commands.Parse(line); {
 	case spec.Name == "add-node" && len(args) == 0: // the node that it was typed at is hardly an empty one
 		return "new-node"
 	case spec.Args == "NODE" && (err != nil || slices.ContainsFunc(args, isStranger)):

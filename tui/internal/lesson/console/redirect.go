@@ -9,7 +9,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"redislab/lab"
+	"redislab/lab/commands"
 	"redislab/lab/view"
 	"redislab/node/client/dialog"
 	"redislab/node/resp"
@@ -60,7 +60,7 @@ func (m *Model) disconnect(id string) {
 // parseRedisCLI parses a redis-cli line that the console serves itself, so that the prompt and the picture can follow it: one with only -c,
 // a node's address and a command, each optional. ok is false for any other line. at is the target at which it was typed.
 func (m Model) parseRedisCLI(at int, line string) (to int, c command, ok bool) {
-	args := lab.ProgramWords(line)
+	args := commands.ProgramWords(line)
 	if len(args) == 0 || args[0] != "redis-cli" {
 		return at, c, false
 	}

@@ -9,6 +9,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/lab"
+	"redislab/lab/commands"
 	"redislab/node/resp"
 )
 
@@ -53,11 +54,11 @@ func (m *Model) Complete() tea.Cmd {
 	switch text, at := strings.Join(words, " "), m.labIndex(); {
 	case m.Asking():
 		return m.completeProgram(line, target, "redis-cli --cluster-to "+text) // the answers worth completing are IDs
-	case at >= 0 && len(words) > 1 && lab.IsProgramLine(text):
+	case at >= 0 && len(words) > 1 && commands.IsProgramLine(text):
 		return m.completeProgram(line, target, text)
 	case len(words) == 1 && strings.HasPrefix(path.Base(text), "red"):
 		dir, _ := path.Split(text)
-		m.applyCompletion(completionMsg{line: line, words: strings.Fields(dir + strings.Join(lab.Programs(), " "+dir))})
+		m.applyCompletion(completionMsg{line: line, words: strings.Fields(dir + strings.Join(commands.Programs(), " "+dir))})
 	case target.Line != nil:
 		m.applyCompletion(completionMsg{line: line, words: m.labCompletions(words[:len(words)-1], target.Names)})
 	case len(words) == 1:
@@ -99,7 +100,7 @@ func (m *Model) targetNames(mark string) (out []string) {
 
 // nodesFor returns the nodes that a command for the lab may name. There is no point in ending a node twice.
 func (m *Model) nodesFor(command string) (ids []string) {
-	spec, _ := lab.LookupCommand(command)
+	spec, _ := commands.Lookup(command)
 	for _, t := range m.targets {
 		if t.Line == nil && (!t.HasEnded || !spec.EndsNode) {
 			ids = append(ids, t.ID)

@@ -64,7 +64,7 @@ func (d *Diagnoser) Diagnose(ctx context.Context, l *lab.Lab, v view.View, comma
 	if d.isProgram || !testing.Testing() {
 		defer d.containPanic(&causes)
 	}
-	resets, isResetting := l.Resets()
+	resets, isResetting := l.Parts().Moments.Resets()
 	if resets != d.resets || isResetting {
 		*d = Diagnoser{resets: resets, isProgram: d.isProgram}
 		return nil // the view may be from before
@@ -88,7 +88,7 @@ func (d *Diagnoser) Diagnose(ctx context.Context, l *lab.Lab, v view.View, comma
 	if isStirred || d.isDue(now) {
 		k := d.look(ctx, l)
 		found := k.causes()
-		if again, _ := l.Resets(); again != resets || ctx.Err() != nil {
+		if again, _ := l.Parts().Moments.Resets(); again != resets || ctx.Err() != nil {
 			return nil
 		}
 		k.inform(&d.adviser)
@@ -105,7 +105,7 @@ func (d *Diagnoser) Diagnose(ctx context.Context, l *lab.Lab, v view.View, comma
 func hintsOf(l *lab.Lab, v view.View, commands int64) string {
 	hints := append(strconv.AppendInt(nil, commands, 10), ' ')
 	for _, n := range l.Nodes() {
-		if info, err := os.Stat(n.LogFile()); err == nil {
+		if info, err := os.Stat(n.Part().LogFile()); err == nil {
 			hints = append(strconv.AppendInt(hints, info.Size(), 10), ' ')
 		}
 	}

@@ -79,7 +79,9 @@ func (e *allClearExam) see(r *run) {
 }
 
 func asClientOf(l *lab.Lab) collect.Options {
-	dial := func(ctx context.Context, _, addr string) (net.Conn, error) { return l.Dial(ctx, lab.ClientEnd, addr) }
+	dial := func(ctx context.Context, _, addr string) (net.Conn, error) {
+		return l.Parts().Clients.Dial(ctx, lab.ClientEnd, addr)
+	}
 	login := collect.Login{Password: l.Nodes()[0].Spec().Password()}
 	return collect.Options{Dial: dial, Login: login, Timeout: time.Second, Interval: time.Second}
 }

@@ -474,7 +474,7 @@ func (c claim) waitsInMigrate(n *nodeTruth) bool {
 func (c claim) cannotSave(n *nodeTruth) bool {
 	hasFailed := false
 	for _, e := range c.lab.Events() {
-		if e.Node == n.id && !e.At.After(c.at) && (e.Kind == event.SaveEnd || e.Kind == lab.EventStarted) {
+		if e.Node == n.id && !e.At.After(c.at) && (e.Kind == event.SaveEnd || e.Kind == view.EventStarted) {
 			hasFailed = e.Fields["ok"] == "false"
 		}
 	}
@@ -498,7 +498,7 @@ func (c claim) hasLostWrites(id string) bool {
 // hasStoppedAhead reports whether the main node was stopped, and has had a replica that it couldn't reach.
 func (c claim) hasStoppedAhead() bool {
 	wasShutDown := slices.ContainsFunc(c.moments, func(m *moment) bool { return m.holdsWrites[c.n.id] }) && c.n.isEnded()
-	wasStopped := wasShutDown || len(c.events(c.n.id, lab.EventStopped)) > 0
+	wasStopped := wasShutDown || len(c.events(c.n.id, view.EventStopped)) > 0
 	return wasStopped && slices.ContainsFunc(c.moments, func(m *moment) bool {
 		return m.some(func(r *nodeTruth) bool { return r.Image.Master == c.n.addr && m.isImpaired(r, m.Nodes[c.n.id]) })
 	})
@@ -506,8 +506,8 @@ func (c claim) hasStoppedAhead() bool {
 
 // hasRestartedWithLess reads the events too, since a restart ends and starts a running node between two moments.
 func (c claim) hasRestartedWithLess() bool {
-	hasEnded := c.wasEver(c.n.id, (*nodeTruth).isEnded) || len(c.events(c.n.id, lab.EventStopped)) > 0 ||
-		len(c.events(c.n.id, lab.EventKilled)) > 0
+	hasEnded := c.wasEver(c.n.id, (*nodeTruth).isEnded) || len(c.events(c.n.id, view.EventStopped)) > 0 ||
+		len(c.events(c.n.id, view.EventKilled)) > 0
 	return hasEnded && c.hasLostWrites(c.n.id)
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/commands"
 	"redislab/node/testkit/freeport"
 )
 
@@ -126,10 +127,10 @@ var needDeployment = []string{"rollout", "new-ip", "take-ip", "dns"}
 
 // drawFault takes a fault from the table of commands, as often as the search does. Sometimes it ends the fault again.
 func (d *drawer) drawFault() {
-	var weighted []lab.CommandSpec
-	for _, c := range lab.Commands() {
+	var weighted []commands.Spec
+	for _, c := range commands.All() {
 		if c.Name != "reshard" && !slices.Contains(needDeployment, c.Name) {
-			weighted = append(weighted, slices.Repeat([]lab.CommandSpec{c}, c.Search.Weight)...)
+			weighted = append(weighted, slices.Repeat([]commands.Spec{c}, c.Search.Weight)...)
 		}
 	}
 	c, node := weighted[d.IntN(len(weighted))], d.server()

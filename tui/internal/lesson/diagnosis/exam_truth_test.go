@@ -90,7 +90,7 @@ type truth struct {
 func (h *truth) follow(l *lab.Lab) {
 	h.lab, h.moments, h.refusal, h.pauses = l, nil, map[string]time.Time{}, map[string]bool{}
 	h.typed = writeSet{}
-	l.WatchLoadCalls(func(node string, cmd redis.Cmder, err error) {
+	l.Parts().Clients.WatchLoadCalls(func(node string, cmd redis.Cmder, err error) {
 		h.mu.Lock()
 		defer h.mu.Unlock()
 		if err != nil {

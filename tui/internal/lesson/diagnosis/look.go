@@ -13,6 +13,7 @@ import (
 	"redislab/lab"
 	"redislab/lab/base/textfile"
 	"redislab/lab/collect"
+	"redislab/lab/commands"
 	"redislab/lab/evidence"
 	"redislab/lab/view"
 	"redislab/node/resp"
@@ -68,7 +69,7 @@ var (
 
 // look collects the evidence, and applies the rules.
 func (d *Diagnoser) look(ctx context.Context, l *lab.Lab) *look {
-	transcripts := l.Transcripts(ctx)
+	transcripts := l.Parts().Fleet.Transcripts(ctx)
 	k := &look{lab: l, view: l.View(ctx), replies: map[string]evidence.Replies{}, losses: &d.losses,
 		passwords: map[string]string{}, promoted: map[string]string{}}
 	in := evidence.Input{IsPractice: true, Today: k.view.At, Client: clientOf(k.view)}
@@ -114,7 +115,7 @@ func (d *Diagnoser) look(ctx context.Context, l *lab.Lab) *look {
 			o.LastReply = h.repliedAt
 		}
 		in.Observations = append(in.Observations, o)
-		if lines := node.RecentLog(maxLogBytes); len(lines) > 0 {
+		if lines := node.Part().RecentLog(maxLogBytes); len(lines) > 0 {
 			k.logTime = k.inZoneOf(node, lines)
 			header := evidence.LogHeader + " " + k.logTime.Format("-07:00") + " " + n.Addr + "\n"
 			_ = in.Add(n.ID+logSuffix, strings.NewReader(header+strings.Join(lines, "\n"))) // only gigabytes fail
@@ -147,7 +148,7 @@ func silenceOf(n view.NodeView) error {
 
 // isAside reports whether no other node misses a node, and it is switched off or waits to join a cluster. A waiting
 // node counts once it has refused a client.
-func isAside(n view.NodeView, t lab.Transcript, named []string) bool {
+func isAside(n view.NodeView, t commands.Transcript, named []string) bool {
 	isWaiting := n.Cluster != nil && len(n.Cluster.Members) == 1 && len(n.Cluster.Members[0].Slots) == 0 &&
 		len(t.Exchanges) > 0 && !strings.Contains(t.Exchanges[0].Reply.Text, "errorstat_CLUSTERDOWN")
 	return (n.State == view.StateStopped || isWaiting) && !slices.Contains(named, n.Addr)
@@ -161,7 +162,7 @@ func isListed(v view.View, id string) bool {
 }
 
 // take returns a node's replies with an earlier sample of INFO before them, which shows the counters that grow.
-func (h *nodeHistory) take(n view.NodeView, t lab.Transcript, now time.Time) evidence.Replies {
+func (h *nodeHistory) take(n view.NodeView, t commands.Transcript, now time.Time) evidence.Replies {
 	r := evidence.Replies{Dialed: n.Addr, Addrs: []string{n.Addr}}
 	if n.HostName != "" {
 		r.Addrs = []string{view.NamedAddr(n.ID, n.Addr), n.Addr}
@@ -257,7 +258,7 @@ func (k *look) inZoneOf(n *lab.Node, lines []string) time.Time {
 	at, can := k.view.At, k.lab.Backend().Capabilities()
 	_, last, _ := strings.Cut(lines[len(lines)-1], " ")
 	written, err := time.Parse(layout, last[:min(len(last), len(layout))])
-	if info, statErr := os.Stat(n.LogFile()); err == nil && statErr == nil && !can.ClockControl && !can.SimulatedTime {
+	if info, statErr := os.Stat(n.Part().LogFile()); err == nil && statErr == nil && !can.ClockControl && !can.SimulatedTime {
 		at = at.In(time.FixedZone("", int(written.Sub(info.ModTime()).Round(zoneStep).Seconds())))
 	}
 	return at

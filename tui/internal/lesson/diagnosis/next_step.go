@@ -13,6 +13,7 @@ import (
 	"redislab/lab/backend"
 	"redislab/lab/evidence"
 	"redislab/lab/say"
+	"redislab/lab/view"
 	"redislab/node/resp"
 )
 
@@ -101,7 +102,7 @@ func lineOf(l *lab.Lab, passwords map[string]string, a evidence.Action) kit.Cmd 
 	case evidence.ShowConfig:
 		return cat((*lab.Node).ConfigFile)
 	case evidence.ShowLog:
-		return cat((*lab.Node).LogFile)
+		return cat(func(n *lab.Node) string { return n.Part().LogFile() })
 	}
 	return kit.AtLab(labCommands[a.Verb] + " " + id)
 }
@@ -132,11 +133,11 @@ func (k *look) inform(adviser *evidence.LabAdviser) {
 	badDisks, stopped := map[string]bool{}, map[string]bool{}
 	for _, e := range k.lab.Events() {
 		switch e.Kind {
-		case lab.EventStopped, lab.EventKilled, lab.EventExited, lab.EventDamaged, lab.EventDiskLost, lab.EventPowerOff:
-			stopped[e.Node] = e.Kind == lab.EventStopped
+		case view.EventStopped, view.EventKilled, view.EventExited, view.EventDamaged, view.EventDiskLost, view.EventPowerOff:
+			stopped[e.Node] = e.Kind == view.EventStopped
 		}
-		if e.Kind == lab.EventRepaired || e.Kind == lab.EventDamaged && strings.HasSuffix(e.Fields["kind"], "-disk") {
-			badDisks[e.Node] = e.Kind == lab.EventDamaged
+		if e.Kind == view.EventRepaired || e.Kind == view.EventDamaged && strings.HasSuffix(e.Fields["kind"], "-disk") {
+			badDisks[e.Node] = e.Kind == view.EventDamaged
 		}
 	}
 	for _, n := range k.view.Nodes {

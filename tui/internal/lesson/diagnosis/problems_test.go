@@ -219,7 +219,7 @@ func (p patient) await(what string, holds func([]diagnosis.Cause) bool) (causes 
 		}
 	}
 	p.t.Fatalf("want %s, got:%s\nnode-1's log ends:\n%s", what, describe(causes),
-		strings.Join(p.Lab().Node("node-1").RecentLog(1000), "\n"))
+		strings.Join(p.Lab().Node("node-1").Part().RecentLog(1000), "\n"))
 	return nil
 }
 

@@ -3,7 +3,6 @@ package diagnosis
 import (
 	"slices"
 
-	"redislab/lab"
 	"redislab/lab/view"
 	"redislab/lab/view/rule"
 	"redislab/node/redis/event"
@@ -15,7 +14,7 @@ func cutOffMasters(events []view.Event, v view.View) map[string]bool {
 	for _, e := range events {
 		condition := view.Condition(e.Fields["condition"])
 		switch {
-		case e.Kind == lab.EventStarted:
+		case e.Kind == view.EventStarted:
 			cutOff[e.Node] = false
 		case condition == "":
 		case e.Fields["name"] == event.SDown:

@@ -9,6 +9,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
 	"redislab/lab"
+	"redislab/lab/commands"
 	"redislab/lab/say"
 	"redislab/lab/verdict"
 )
@@ -39,7 +40,7 @@ func (l *LessonResult) addProgram(s play.Script, res play.Result, lang kit.Lang)
 	switch {
 	case !p.SentCommand, p.EndedEarly && p.EndedAt < lastFaultAt(s.Scenario):
 		l.doubt(l.Command.warning)
-	case !slices.ContainsFunc(res.Played, lab.TypedLine.IsFault):
+	case !slices.ContainsFunc(res.Played, commands.TypedLine.IsFault):
 		l.doubt(say.Sprintf(lang, "no fault struck while %s ran; add a line such as \"2s kill master\"",
 			"%s 运行期间没有发生故障；请加一行，例如 \"2s kill master\"", name))
 	case p.Idle && (res.Writes == nil || res.Writes.Acknowledged == 0 || res.Load.Wrong > 0):
@@ -62,7 +63,7 @@ func (l *LessonResult) addProgram(s play.Script, res play.Result, lang kit.Lang)
 			Seen: strings.Join(broken, "; ")})
 	}
 	w := res.Writes
-	if w == nil || w.Acknowledged == 0 || slices.ContainsFunc(s.Scenario.Expectations(), lab.Expectation.AboutLostWrites) { // the scenario may allow a loss
+	if w == nil || w.Acknowledged == 0 || slices.ContainsFunc(s.Scenario.Expectations(), commands.Expectation.AboutLostWrites) { // the scenario may allow a loss
 		return
 	}
 	outcome, seen := verdict.Of(w.Lost == 0), cmp.Or(p.Loss, say.Sprintf(lang, "all %d are there", "%d 次全部都在", w.Acknowledged))
@@ -76,7 +77,7 @@ func (l *LessonResult) addProgram(s play.Script, res play.Result, lang kit.Lang)
 func lastFaultAt(s lab.Scenario) (at time.Duration) {
 	isNodeDown := false
 	for _, line := range s.Lines {
-		spec, _ := lab.LookupCommand(line.Line)
+		spec, _ := commands.Lookup(line.Line)
 		if spec.Name == "restart" && isNodeDown || !line.IsFault() {
 			continue
 		}

@@ -10,6 +10,7 @@ import (
 	"redislab/exercises/play"
 	"redislab/lab"
 	"redislab/lab/backend"
+	"redislab/lab/commands"
 	"redislab/lab/say"
 	"redislab/lab/verdict"
 )
@@ -107,7 +108,7 @@ func (l *LessonResult) judgeReplay(res play.Result, o Options) {
 	if l.Status != "passed" {
 		return
 	}
-	isRefusedFault := func(r lab.Refusal) bool { return r.IsFault() && !r.Struck }
+	isRefusedFault := func(r commands.Refusal) bool { return r.IsFault() && !r.Struck }
 	mistake := slices.IndexFunc(res.Faults, lab.FaultEntry.IsMistake)
 	if mistake >= 0 {
 		l.doubt(res.Faults[mistake].Problem.In(o.Lang))

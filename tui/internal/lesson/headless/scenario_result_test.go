@@ -14,6 +14,7 @@ import (
 	"redislab/exercises/play"
 	"redislab/lab"
 	"redislab/lab/backend"
+	"redislab/lab/commands"
 	"redislab/lab/inproc"
 	"redislab/lab/verdict"
 	"redislab/tui/internal/lesson/headless"
@@ -209,10 +210,10 @@ func TestEmptyFaultsFailAScenario(t *testing.T) {
 		replicas + "1s @node-2 CLIENT KILL TYPE normal":                 "changed nothing",
 		replicas + "1s @node-1 CLIENT KILL TYPE normal":                 "",
 
-		replicas + "1s cut node-3 node-1\n1s cut node-3 node-2":           "",
-		lab.SearchHeader + "\n" + replicas + "1s cut node-2 node-3":       "",
-		lab.SearchHeader + "\n" + replicas + "1s lose-reply node-1 LPUSH": "",
-		reshard + "2s kill node-2\n3s restart node-2\n9s end":             "",
+		replicas + "1s cut node-3 node-1\n1s cut node-3 node-2":                "",
+		commands.SearchHeader + "\n" + replicas + "1s cut node-2 node-3":       "",
+		commands.SearchHeader + "\n" + replicas + "1s lose-reply node-1 LPUSH": "",
+		reshard + "2s kill node-2\n3s restart node-2\n9s end":                  "",
 	} {
 		for _, isStrict := range []bool{false, true} {
 			sum, out := runScenario(t, text+check, func(o *headless.Options) { o.Strict = isStrict })

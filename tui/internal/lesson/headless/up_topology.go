@@ -132,7 +132,7 @@ func startStatus(l *lab.Lab, nodes int) say.Text {
 	}
 	parts := []say.Text{say.Textf("%d of %d nodes started", "已启动 %d/%d 个节点", started, nodes)}
 	if started == nodes {
-		for _, p := range l.Ready() {
+		for _, p := range l.Parts().Launch.Conditions() {
 			if zh, _ := p.In(say.Zh); !p.OK {
 				parts = append(parts, say.Text{En: p.Name, Zh: zh})
 			}
@@ -205,7 +205,7 @@ func upNodes(l *lab.Lab) []UpNode {
 		for _, w := range n.Spec().Watches {
 			watches = append(watches, WatchedMaster{w.Name, w.Master, w.Quorum})
 		}
-		out = append(out, UpNode{Watches: watches, ID: n.ID(), Role: string(n.Spec().Role()), Follows: n.Spec().Follows, Addr: n.Addr(), PID: n.PID(), CLI: cliCommandFor(l, n.Addr())})
+		out = append(out, UpNode{Watches: watches, ID: n.ID(), Role: string(n.Spec().Role()), Follows: n.Spec().Follows, Addr: n.Addr(), PID: n.Part().PID(), CLI: cliCommandFor(l, n.Addr())})
 	}
 	return out
 }
@@ -264,7 +264,7 @@ func PrintNodes(w io.Writer, l *lab.Lab, api *control.Server, lang kit.Lang) err
 			say.ShellWords(api.URL())))
 	}
 	var ready []string
-	for _, p := range l.Ready() {
+	for _, p := range l.Parts().Launch.Conditions() {
 		if p.OK { // in a kept folder, a notice has named the others
 			name, _ := p.In(lang)
 			ready = append(ready, name)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/commands"
 	"redislab/lab/view"
 	"redislab/lab/view/rule"
 	"redislab/node/resp"
@@ -16,7 +17,7 @@ import (
 
 // writeLabCommand writes a command for the lab: as a typed call if there is one, and otherwise in the lab's command language.
 func (w *writer) writeLabCommand(s step) {
-	spec, args := lab.LookupCommand(s.Line)
+	spec, args := commands.Lookup(s.Line)
 	verb, method := spec.Name, spec.Method
 	call := "l.Do(ctx, " + strconv.Quote(s.text()) + ")"
 	switch fault, _ := rule.ParseRule(s.Line); {
@@ -56,7 +57,7 @@ func (w *writer) writeLabCommand(s step) {
 // mayBeEmpty reports whether a step's fault might meet nothing in the test, which is strict. That is so if one of its
 // kind has met nothing in the session, or if it may have met only a client or a timer that the test lacks.
 func (w *writer) mayBeEmpty(s step) bool {
-	spec, args := lab.LookupCommand(s.Line)
+	spec, args := commands.Lookup(s.Line)
 	isBareHeal := spec.Name == "heal" && len(args) == 0
 	if isBareHeal || spec.Meets == "" && spec.Name != "pause" {
 		return false

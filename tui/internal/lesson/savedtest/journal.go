@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/commands"
 	"redislab/lab/view"
 	"redislab/node/resp"
 )
@@ -36,7 +37,7 @@ type Journal struct {
 
 // entry is an action. Its times count from the lab's start.
 type entry struct {
-	lab.TypedLine
+	commands.TypedLine
 	before  sight         // zero if nobody looked
 	sentAt  time.Duration // earlier than At for a node's command, which is recorded with its reply
 	endedAt time.Duration
@@ -87,7 +88,7 @@ func (s sight) next(v view.View, at time.Duration) sight {
 }
 
 // sync adds entries for the scenario's new lines, and removes those of lines that have failed. The caller holds j.mu.
-func (j *Journal) sync(lines []lab.TypedLine) {
+func (j *Journal) sync(lines []commands.TypedLine) {
 	j.entries = slices.DeleteFunc(j.entries, func(e *entry) bool {
 		switch {
 		case e.isExtra:
@@ -112,8 +113,8 @@ func (j *Journal) sync(lines []lab.TypedLine) {
 	}
 }
 
-func isRecordOf(line lab.TypedLine, typed string) bool {
-	return line.Node == "" && (withoutMark(line.Line) == withoutMark(typed) || lab.IsProgramLine(line.Line) && lab.IsProgramLine(typed))
+func isRecordOf(line commands.TypedLine, typed string) bool {
+	return line.Node == "" && (withoutMark(line.Line) == withoutMark(typed) || commands.IsProgramLine(line.Line) && commands.IsProgramLine(typed))
 }
 
 // withoutMark returns a line without the & with which a scenario plays it in the background.
@@ -141,7 +142,7 @@ const maxDispatchTime = 300 * time.Millisecond
 // Exec runs a command for the lab, and records when and how it ends.
 func (j *Journal) Exec(ctx context.Context, l *lab.Lab, line string) (string, error) {
 	before := j.look(ctx, l)
-	e := &entry{TypedLine: lab.TypedLine{At: before.at, Line: line}, before: before, sentAt: before.at, outcome: running}
+	e := &entry{TypedLine: commands.TypedLine{At: before.at, Line: line}, before: before, sentAt: before.at, outcome: running}
 	j.mu.Lock()
 	j.starting = append(j.starting, e)
 	if before.at-j.sending.at < maxDispatchTime {
@@ -201,7 +202,7 @@ func (j *Journal) GivenUp(l *lab.Lab, line string) {
 	defer j.mu.Unlock()
 	done := l.Scenario()
 	j.sync(done.Lines)
-	e := &entry{TypedLine: lab.TypedLine{At: done.End, Node: anyNode, Line: line}, sentAt: done.End, isExtra: true}
+	e := &entry{TypedLine: commands.TypedLine{At: done.End, Node: anyNode, Line: line}, sentAt: done.End, isExtra: true}
 	for _, n := range j.latest.Nodes { // the node that DEBUG SLEEP has silenced
 		if n.Silent && j.sending.Node(n.ID).Answers() {
 			e.Node = n.ID

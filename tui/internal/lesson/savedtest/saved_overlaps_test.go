@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/callopt"
 	"redislab/lab/view"
 	"redislab/node/testkit/testset"
 )
@@ -22,7 +22,7 @@ func (u user) start(line string, watch time.Duration) (giveUp func()) {
 	if u.states != nil {
 		u.states.sample(u.t)
 	}
-	ctx, cancel := context.WithCancel(lab.WithTerminal(u.t.Context(), lab.Terminal{}))
+	ctx, cancel := context.WithCancel(callopt.WithTerminal(u.t.Context(), callopt.Terminal{}))
 	go u.send(ctx, line)
 	u.watch(watch)
 	return cancel

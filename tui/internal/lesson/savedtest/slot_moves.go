@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"redislab/lab"
+	"redislab/lab/commands"
 	"redislab/lab/view"
 )
 
@@ -29,9 +29,9 @@ func (m slotMove) line() string {
 }
 
 func isSlotMove(line string) bool {
-	spec, _ := lab.LookupCommand(line)
+	spec, _ := commands.Lookup(line)
 	return spec.Name == "reshard" ||
-		lab.IsProgramLine(line) && (strings.Contains(line, "--cluster reshard") || strings.Contains(line, "--cluster rebalance"))
+		commands.IsProgramLine(line) && (strings.Contains(line, "--cluster reshard") || strings.Contains(line, "--cluster rebalance"))
 }
 
 // ownSlots returns the slots that a master claims, or has claimed last.
@@ -72,7 +72,7 @@ func slotsDiffer(before, after view.View) bool {
 
 // parseSlotMove returns what a line of the lab's reshard says. It returns zero for another line.
 func parseSlotMove(line string) (m slotMove) {
-	spec, args := lab.LookupCommand(line)
+	spec, args := commands.Lookup(line)
 	if spec.Name != "reshard" || len(args) < 3 {
 		return m
 	}

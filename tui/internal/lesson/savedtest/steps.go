@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/commands"
 	"redislab/lab/view"
 )
 
@@ -32,7 +33,7 @@ func (j *Journal) steps(ctx context.Context, l *lab.Lab) (steps []step) {
 		if i > 0 {
 			s.before = steps[i-1].after
 		} else if s.before.isZero() {
-			s.before.View = l.InitialTopology().View()
+			s.before.View = l.Parts().Fleet.InitialPlan().View()
 			s.before.Loads = initialLoads(now.View)
 		}
 		s.after, s.until = now, now.at
@@ -51,7 +52,7 @@ func initialLoads(now view.View) []view.LoadStatus {
 	if writesIn(now).Kind == "" {
 		return nil
 	}
-	return []view.LoadStatus{{Kind: view.LoadWrites, PerSecond: lab.ScenarioWritesPerSecond}}
+	return []view.LoadStatus{{Kind: view.LoadWrites, PerSecond: commands.ScenarioWritesPerSecond}}
 }
 
 // text returns the step's line as the user would type it.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/commands"
 	"redislab/lab/view"
 )
 
@@ -132,7 +133,7 @@ func (w *writer) keepWriting(i int) {
 // isLossless reports whether the user lost no writes, and no test can. That is never certain across a failover.
 func (w *writer) isLossless(ctx context.Context, l *lab.Lab) bool {
 	isRisky := func(s step) bool {
-		spec, _ := lab.LookupCommand(s.Line)
+		spec, _ := commands.Lookup(s.Line)
 		return len(s.promotions()) > 0 || writesIn(s.after.View).Wrong > 0 || s.Node == "" && spec.Chancy || s.unwatched
 	}
 	now := w.steps[len(w.steps)-1].after.View

@@ -2,5 +2,5 @@ package session
 
 // Completions returns candidates for the last word of a program line that is typed at a node.
 func (s *Session) Completions(node, line string) []string {
-	return s.Lab().Shell().Completions(node, line)
+	return s.Lab().Parts().Commands.Shell().Completions(node, line)
 }

@@ -28,7 +28,7 @@ func TestOnlyPlaygroundsGoBackAndOnlyLessonsHaveUnstartedNodes(t *testing.T) {
 			s.RecordCommand("node-1", "PING")
 			s.RecordReply("PONG")
 			_, err := s.RunLabCommand(ctx, "stop node-2")
-			if err := errors.Join(err, os.Remove(s.Lab().MustNode("node-2").LogFile())); err != nil {
+			if err := errors.Join(err, os.Remove(s.Lab().MustNode("node-2").Part().LogFile())); err != nil {
 				t.Fatal(err)
 			}
 			for line := range 2 {

@@ -151,7 +151,7 @@ func (s *Session) Capabilities() backend.Capabilities { return s.backend.Capabil
 
 // Dial connects to a node like any client, so faults on client links affect the connection.
 func (s *Session) Dial(ctx context.Context, addr string) (net.Conn, error) {
-	return s.Lab().Dial(ctx, lab.ClientEnd, addr)
+	return s.Lab().Parts().Clients.Dial(ctx, lab.ClientEnd, addr)
 }
 
 // TakenPorts lists the lesson's ports that other programs use.
@@ -161,11 +161,11 @@ func (s *Session) TakenPorts() []int { return s.BusyPorts }
 func (s *Session) Events() []view.Event { return s.Lab().Events() }
 
 // Subscribe returns a channel of new events and a function that ends the subscription.
-func (s *Session) Subscribe() (<-chan view.Event, func()) { return s.Lab().Subscribe() }
+func (s *Session) Subscribe() (<-chan view.Event, func()) { return s.Lab().Parts().Fleet.Subscribe() }
 
 // RecordRedirect shows a redirection that the console received to the lab's views, and to the step's checks.
 func (s *Session) RecordRedirect(r view.Redirect) {
-	s.Lab().Redirected(r)
+	s.Lab().Parts().Clients.Redirected(r)
 	s.Runner.RecordRedirect(r)
 }
 
@@ -198,7 +198,7 @@ func (s *Session) CheckpointBefore(line int) *lab.Moment {
 }
 
 // RecordCommand records a command that was typed at a node.
-func (s *Session) RecordCommand(node, line string) { s.Lab().Record(node, line) }
+func (s *Session) RecordCommand(node, line string) { s.Lab().Parts().Commands.Record(node, line) }
 
 // RecordReply records the reply to the command of the last RecordCommand, as redis-cli prints it.
 func (s *Session) RecordReply(reply string) {
@@ -266,7 +266,7 @@ func (s *Session) Probe(ctx context.Context, node string, commands ...[]string) 
 	if n == nil {
 		return nil, fmt.Errorf("%s is none of the lab's nodes", node)
 	}
-	return n.Probe(ctx, commands...)
+	return n.Part().Probe(ctx, commands...)
 }
 
 // View returns the current view of the lab. A stopped node without a log has yet to be started, so it has no master.
@@ -280,7 +280,7 @@ func (s *Session) View(ctx context.Context) view.View {
 		if n.State != view.StateStopped || node == nil || s.Exercise().Free {
 			continue
 		}
-		if _, err := os.Stat(node.LogFile()); errors.Is(err, os.ErrNotExist) {
+		if _, err := os.Stat(node.Part().LogFile()); errors.Is(err, os.ErrNotExist) {
 			n.Unstarted, n.MasterID, n.MasterAddr = true, "", ""
 		}
 	}

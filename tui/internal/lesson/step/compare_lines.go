@@ -6,7 +6,8 @@ import (
 	"strings"
 
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/callopt"
+	"redislab/lab/commands"
 	"redislab/node/resp"
 )
 
@@ -49,7 +50,7 @@ func canSwap(a, b kit.Cmd) bool {
 	case "set", "config set", "sentinel set", "mset", "echo", "restart", "cluster meet":
 		return verbOf(a) == verbOf(b) && (a.Node != b.Node || subjectOf(wordsA) != subjectOf(wordsB))
 	}
-	return lab.OnlyReads(wordsA) && lab.OnlyReads(wordsB) || verbOf(a) == verbOf(b) && a.Node != b.Node
+	return callopt.OnlyReads(wordsA) && callopt.OnlyReads(wordsB) || verbOf(a) == verbOf(b) && a.Node != b.Node
 }
 
 // subjectOf returns a command without the value that it sets.
@@ -62,7 +63,7 @@ func subjectOf(words []string) string {
 
 // withoutFilter returns a line without any "| grep", "| head" or "| tail".
 func withoutFilter(c kit.Cmd) kit.Cmd {
-	c.Line, _, _ = lab.CutGrep(c.Line) // it also cuts off a faulty filter
+	c.Line, _, _ = commands.CutGrep(c.Line) // it also cuts off a faulty filter
 	return c
 }
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/commands"
 )
 
 // stepLine is a line that a step or a repair asks for.
@@ -105,9 +105,9 @@ func mustFollowAtOnce(first, second kit.Cmd, hasAutoFailover bool) bool {
 }
 
 // LabSpec returns the lab's command in a line, or the zero value.
-func LabSpec(c kit.Cmd) (spec lab.CommandSpec) {
+func LabSpec(c kit.Cmd) (spec commands.Spec) {
 	if c.Node == kit.LabNode {
-		spec, _ = lab.LookupCommand(c.Line)
+		spec, _ = commands.Lookup(c.Line)
 	}
 	return spec
 }

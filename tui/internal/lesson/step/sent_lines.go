@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/callopt"
 	"redislab/tui/internal/lesson/transcript"
 	"redislab/tui/internal/ui/i18n"
 )
@@ -62,7 +62,7 @@ func (m *Machine) noteOwnLine(sent kit.Cmd) {
 		return !l.isAhead && verbOf(m.world.Resolve(withoutFilter(l.Cmd))) == verb
 	})
 	offer.hasVaried = alike == 0
-	if alike >= 0 || !lab.OnlyReads(wordsOf(sent)) {
+	if alike >= 0 || !callopt.OnlyReads(wordsOf(sent)) {
 		offer.detourAt = offer.lines.doneCount()
 	}
 	if alike < 0 || !m.OnlyLooks() {

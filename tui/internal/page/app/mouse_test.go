@@ -7,7 +7,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/commands"
 	"redislab/tui/internal/page"
 	"redislab/tui/internal/testkit/golden"
 	"redislab/tui/internal/ui/i18n"
@@ -36,7 +36,7 @@ func TestMouseOpensEntriesAndLessons(t *testing.T) {
 			t.Fatalf("the second click didn't open replication/first-write:\n%s", s.View())
 		}
 		s.press("/f")
-		kill, _ := lab.LookupCommand("kill")
+		kill, _ := commands.Lookup("kill")
 		s.click(kill.Menu.Note.In(lang))
 		s.click(i18n.MasterMark.In(lang))
 		if calls := strings.Join(s.sessions[0].Calls(), "; "); !strings.Contains(calls, "kill node-1") {

@@ -88,7 +88,7 @@ func openWatch(t *testing.T, l *lab.Lab, first string, change func(*watchScreen,
 	}
 	var o watch.Options
 	o.Connect.Dial = func(ctx context.Context, _, addr string) (net.Conn, error) {
-		conn, err := l.Dial(ctx, lab.ClientEnd, addr)
+		conn, err := l.Parts().Clients.Dial(ctx, lab.ClientEnd, addr)
 		if err != nil {
 			return nil, err
 		}

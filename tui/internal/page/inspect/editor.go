@@ -67,7 +67,8 @@ func (m *Model) edit(msg tea.KeyMsg) page.Action {
 			m.notice = i18n.InspectConflict.In(lang)
 			return page.NoAction
 		}
-		if err := m.node.SaveConfig(strings.TrimRight(e.area.Value(), "\n") + "\n"); err != nil {
+		text := strings.TrimRight(e.area.Value(), "\n") + "\n"
+		if err := m.lab.Parts().Commands.SaveConfig(m.node.Part(), text); err != nil {
 			m.notice = say.In(lang, err)
 			return page.NoAction
 		}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"redislab/lab"
+	"redislab/lab/base/textfile"
 	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/node/redis/confline"
@@ -48,10 +49,10 @@ func (s subject) read(ctx context.Context, l *lab.Lab, lang say.Lang, notes []No
 	case logTab:
 		nodes := l.Nodes()
 		namesIn := func(text string) string { return namesOfLab(text, nodes) }
-		shot.lines, command = explainLog(n.Logs(), namesIn, lang, notes...), "tail -f "+pathInLab(n, n.LogFile())
+		shot.lines, command = explainLog(n.Logs(), namesIn, lang, notes...), "tail -f "+pathInLab(n, n.Part().LogFile())
 	case configTab:
 		text, _ := os.ReadFile(n.ConfigFile()) // a missing file shows as empty
-		shot.lines, command = markRewrites(n.SavedConfig(), string(text)), "cat "+n.ID()+"/"+filepath.Base(n.ConfigFile())
+		shot.lines, command = markRewrites(n.Part().SavedConfig(), string(text)), "cat "+n.ID()+"/"+filepath.Base(n.ConfigFile())
 	case infoTab:
 		shot.lines, command = readInfo(ctx, n, lang), fmt.Sprintf("redis-cli -h %s -p %d INFO", n.Host(), n.Port())
 	case filesTab:
@@ -113,7 +114,7 @@ func readInfo(ctx context.Context, n *lab.Node, lang say.Lang) []line {
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
-	replies, err := n.Probe(ctx, []string{"INFO"})
+	replies, err := n.Part().Probe(ctx, []string{"INFO"})
 	if err != nil {
 		return noReply(say.In(lang, err))
 	}
@@ -147,7 +148,7 @@ func listFiles(dir string) (lines []line) {
 		}
 		lines = append(lines, line{fmt.Sprintf("%10d B  %s  %s", info.Size(), info.ModTime().Format(time.TimeOnly), name), important})
 		if isNodesFile, _ := filepath.Match("nodes*.conf", name); isNodesFile || filepath.Ext(name) == ".manifest" {
-			for _, text := range lab.Tail(filepath.Join(dir, name), 300) {
+			for _, text := range textfile.Tail(filepath.Join(dir, name), 300) {
 				lines = append(lines, line{"    " + text, faint})
 			}
 		}

@@ -9,6 +9,7 @@ import (
 
 	"redislab/lab"
 	"redislab/lab/backend"
+	"redislab/lab/commands"
 	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/tui/internal/ui/i18n"
@@ -36,7 +37,7 @@ func (m *menusModel) deploymentFaults() (items []faultMenuItem) {
 				f.askMore = nil
 			}
 		case "check-aof":
-			fits, f.askMore = hasAOF, func(line string) tea.Cmd { return m.injectFault(line + " --fix") }
+			fits = hasAOF
 		case endpointName:
 			fits = m.seen.view.Endpoint != nil
 		}
@@ -63,7 +64,7 @@ func (m *menusModel) moreFaultsItem(more []faultMenuItem) faultMenuItem {
 }
 
 // askLastWords returns a function that asks how a command ends, and then runs it.
-func (m *menusModel) askLastWords(command lab.CommandSpec) func(line string) tea.Cmd {
+func (m *menusModel) askLastWords(command commands.Spec) func(line string) tea.Cmd {
 	return func(line string) tea.Cmd {
 		var choices []choice
 		for _, c := range command.Menu.Choices {

@@ -9,6 +9,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
 	"redislab/lab"
+	"redislab/lab/commands"
 	"redislab/lab/view"
 	"redislab/tui/internal/page/lesson/fake"
 	"redislab/tui/internal/testkit/golden"
@@ -54,7 +55,7 @@ func moveNode1(v view.View) (view.View, view.Event) {
 			w.Addr, w.SDown, w.Agree = old, true, 1
 		}
 	}
-	return v, view.Event{Node: "node-1", Kind: lab.EventNewIP, Fields: map[string]string{"old": old, "addr": poolAddr(len(v.Nodes) + 1)}}
+	return v, view.Event{Node: "node-1", Kind: view.EventNewIP, Fields: map[string]string{"old": old, "addr": poolAddr(len(v.Nodes) + 1)}}
 }
 
 func TestDeploymentScreens(t *testing.T) {
@@ -140,7 +141,7 @@ func TestMenuRunsDeploymentFaults(t *testing.T) {
 		v.Nodes[2].State, v.Endpoint = view.StateKilled, &view.EndpointView{}
 		d := newDeploymentDriver(t, kit.En, "sentinel zones=3 names=yes orchestrator=yes endpoint=master appendonly=yes", v)
 		calls := d.press("/f").press(strings.Fields(keys)...).s.Calls()
-		if _, err := lab.ParseCommand(want); calls[len(calls)-1] != "line "+want || err != nil {
+		if _, err := commands.Parse(want); calls[len(calls)-1] != "line "+want || err != nil {
 			t.Errorf("keys %s: last call = %q, parse error = %v; want the valid command %q", keys, calls[len(calls)-1], err, want)
 		}
 	}

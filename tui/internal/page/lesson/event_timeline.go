@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/lab"
 	"redislab/lab/view"
 	"redislab/node/redis/event"
 	"redislab/tui/internal/ui/i18n"
@@ -93,7 +92,7 @@ func (m *eventsModel) eventLine(e view.Event, node int) string {
 			text = strings.TrimSpace(rest)
 		}
 	}
-	if e.Kind == lab.EventSentinel { // the event's own name says more than its kind
+	if e.Kind == view.EventSentinel { // the event's own name says more than its kind
 		kind, text = e.Fields["name"], m.seen.replaceRunIDs(e.Fields["payload"])
 	}
 	return t.Faint.Render(at) + " " + widget.FitWidth(e.Node, min(node, 14)) + " " + t.Accent.Render(kind) + " " + oneLine(text)

@@ -9,6 +9,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/lab"
+	"redislab/lab/commands"
 	"redislab/lab/view"
 	"redislab/lab/view/rule"
 	"redislab/tui/internal/draw/topo"
@@ -17,7 +18,7 @@ import (
 
 // faultMenuItem is one line of the faults menu. It says what the fault affects and which command causes it.
 type faultMenuItem struct {
-	lab.CommandSpec
+	commands.Spec
 	label          string
 	target         faultTarget
 	disabledReason string // why it can't be picked now, apart from the states of nodes
@@ -39,7 +40,7 @@ const (
 )
 
 // targetOf returns what a command's arguments begin with.
-func targetOf(c lab.CommandSpec) faultTarget {
+func targetOf(c commands.Spec) faultTarget {
 	switch {
 	case strings.HasPrefix(c.Args, "NODE NODE"):
 		return onLink
@@ -57,14 +58,16 @@ func targetOf(c lab.CommandSpec) faultTarget {
 
 // faultMenuItems returns the first or second page of the menu. The items with the given keys come first, in that order.
 func (m *menusModel) faultMenuItems(more bool, keys string) (items []faultMenuItem) {
-	for _, c := range lab.Commands() {
+	for _, c := range commands.All() {
 		if c.Menu.Key == "" || c.Menu.More != more {
 			continue
 		}
 		c.Needs = cmp.Or(c.Needs, c.Menu.Needs)
-		f := faultMenuItem{CommandSpec: c, label: c.Menu.Label.In(m.common.Lang), target: targetOf(c)}
+		f := faultMenuItem{Spec: c, label: c.Menu.Label.In(m.common.Lang), target: targetOf(c)}
 		if c.Menu.Choices != nil {
 			f.askMore = m.askLastWords(c)
+		} else if _, ending, ok := strings.Cut(c.Example.Args, " "); ok && f.target == onNode {
+			f.askMore = func(line string) tea.Cmd { return m.injectFault(line + " " + ending) }
 		}
 		items, keys = append(items, f), keys+c.Menu.Key
 	}

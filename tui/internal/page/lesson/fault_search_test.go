@@ -9,6 +9,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
 	"redislab/lab"
+	"redislab/lab/commands"
 	"redislab/lab/explore"
 	"redislab/lab/say"
 	"redislab/tui/internal/page"
@@ -41,7 +42,7 @@ func TestSearchFromAPlayground(t *testing.T) {
 		d.wantText("7 of 300 schedules, 9 faults")
 		if b == explore.Minority {
 			r.Failure = &explore.Failure{Output: "3 writes are lost", Exact: true, Repeated: 20, Replays: 20, Scenario: lab.Scenario{
-				Name: "sentinel", Lines: []lab.TypedLine{{At: time.Second, Line: "isolate node-1"}},
+				Name: "sentinel", Lines: []commands.TypedLine{{At: time.Second, Line: "isolate node-1"}},
 			}}
 		}
 		return r, nil

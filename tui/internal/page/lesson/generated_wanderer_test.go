@@ -188,7 +188,7 @@ func (w *wanderer) typeLines(cmds ...kit.Cmd) {
 			return
 		}
 		line := w.session.Expand(c.Input())
-		w.t.Log("  types", w.session.Lab().Shell().WithPlaceholders(line))
+		w.t.Log("  types", w.session.Lab().Parts().Commands.Shell().WithPlaceholders(line))
 		w.press(line, "enter")
 		w.watch(time.Second)
 		for began := time.Now(); w.m.IsSending() && time.Since(began) < time.Minute; {
@@ -250,7 +250,7 @@ func (w *wanderer) follow(offer lesson.Offer) {
 	case offer == lesson.OffersRetry, offer == lesson.OffersRepair && w.rand.IntN(2) == 0:
 		w.typeLines(line)
 	default:
-		w.t.Log("  accepts", w.session.Lab().Shell().WithPlaceholders(line.Input()))
+		w.t.Log("  accepts", w.session.Lab().Parts().Commands.Shell().WithPlaceholders(line.Input()))
 		w.press("enter")
 	}
 	w.watch(time.Second)

@@ -60,13 +60,13 @@ func (all headlines) upTo(seq uint64) headlines {
 // labNews words what the lab has done. It returns no text for other events.
 func labNews(e view.Event) (kit.Text, transcript.Tone) {
 	switch e.Kind {
-	case lab.EventStarted:
+	case view.EventStarted:
 		return i18n.Format(i18n.EventStartedFmt, e.Node), transcript.Plain
-	case lab.EventKilled, lab.EventStopped, lab.EventExited, lab.EventPaused, lab.EventDamaged, lab.EventFault,
-		lab.EventPowerOff, lab.EventMoveStopped:
+	case view.EventKilled, view.EventStopped, view.EventExited, view.EventPaused, view.EventDamaged, lab.EventFault,
+		view.EventPowerOff, view.EventMoveStopped:
 		return inBoth(e.In), transcript.Bad
-	case lab.EventResumed, lab.EventRepaired, lab.EventHealed, lab.EventJoin, lab.EventLeave, lab.EventMoved,
-		lab.EventNewIP:
+	case view.EventResumed, view.EventRepaired, view.EventHealed, view.EventJoin, view.EventLeave, view.EventMoved,
+		view.EventNewIP:
 		return inBoth(e.In), transcript.Plain
 	}
 	return kit.Text{}, transcript.Plain
@@ -76,11 +76,11 @@ func labNews(e view.Event) (kit.Text, transcript.Tone) {
 func nodeNews(e view.Event, v view.View) (kit.Text, transcript.Tone) {
 	fields := e.Fields
 	switch {
-	case e.Kind == lab.EventSentinel:
+	case e.Kind == view.EventSentinel:
 		return sentinelNews(e, cmp.Or(v.NodeAt(fields["addr"]), fields["addr"]))
-	case e.Kind == lab.EventOutage:
+	case e.Kind == view.EventOutage:
 		return ofShard(fields["shard"], i18n.EventWritesFail), transcript.Bad
-	case e.Kind == lab.EventWriting:
+	case e.Kind == view.EventWriting:
 		return ofShard(fields["shard"], i18n.EventWritesWork), transcript.Good
 	case e.Kind == event.ClusterFail:
 		return i18n.Format(i18n.EventAgreedDownFmt, fields["node"]), transcript.Warning

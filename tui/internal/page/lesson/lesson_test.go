@@ -79,7 +79,7 @@ func sampleView() view.View {
 func sampleEvents() []view.Event {
 	at := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	return []view.Event{
-		{Seq: 1, At: at, Node: "node-1", Kind: lab.EventStarted, Text: "127.0.0.1:7001"},
+		{Seq: 1, At: at, Node: "node-1", Kind: view.EventStarted, Text: "127.0.0.1:7001"},
 		{Seq: 2, At: at.Add(31 * time.Millisecond), Node: "node-2", Kind: "repl.link-up", Fields: map[string]string{"offset": "14", "master": "127.0.0.1:7001"}},
 		{Seq: 3, At: at.Add(12 * time.Second), Kind: lab.EventFault, Text: "cut node-1 node-3"},
 	}

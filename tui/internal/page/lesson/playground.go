@@ -40,7 +40,7 @@ type programPane struct {
 func (p *programPane) recordCalls() {
 	p.calls = new(assertions.CallLog)
 	if l := p.run.lab(); l != nil {
-		l.WatchLoadCalls(p.calls.Add)
+		l.Parts().Clients.WatchLoadCalls(p.calls.Add)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
 	"redislab/lab"
+	"redislab/lab/commands"
 	"redislab/lab/view"
 	"redislab/tui/internal/page"
 	"redislab/tui/internal/page/lesson/fake"
@@ -104,7 +105,7 @@ func TestProgramsAreStarted(t *testing.T) {
 
 func TestPlaygroundRewinds(t *testing.T) {
 	d := newPlayDriver(t, kit.En, 100, 32).start()
-	d.s.RecordedScenario = lab.Scenario{Name: "sentinel", End: 40 * time.Second, Lines: []lab.TypedLine{
+	d.s.RecordedScenario = lab.Scenario{Name: "sentinel", End: 40 * time.Second, Lines: []commands.TypedLine{
 		{At: 5 * time.Second, Line: "kill node-1"}, {At: 30 * time.Second, Node: "node-2", Line: "SET a 1"},
 	}}
 	d.press("/r").wantText("before kill node-1 (35s ago)", "before @node-2 SET a 1 (10s ago)")

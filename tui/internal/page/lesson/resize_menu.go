@@ -96,7 +96,7 @@ func (m *menusModel) addMaster() tea.Cmd {
 	if l == nil || len(masters) == 0 {
 		return nil
 	}
-	id := l.NextNodeID(view.Master)
+	id := l.Parts().Reshape.NextNodeID(view.Master)
 	join := "redis-cli --cluster add-node " + id + " " + masters[0]
 	if member := l.Node(masters[0]); member == nil || member.Spec().Password() != "" { // keep it off the screen
 		join = "add-node " + id
@@ -112,7 +112,7 @@ func (m *menusModel) grow(node, taker string, lines ...string) tea.Cmd {
 // followerChoice returns the line that adds a replica or a sentinel. It asks for the master if there are several.
 func (m *menusModel) followerChoice(role view.Role, label, note kit.Text) choice {
 	lang, masters, slotsOf := m.common.Lang, m.runningMasters(), m.slotCounts()
-	id := m.run.lab().NextNodeID(role)
+	id := m.run.lab().Parts().Reshape.NextNodeID(role)
 	var choices []choice
 	for _, master := range masters {
 		taker := ""

@@ -9,6 +9,7 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/commands"
 	"redislab/tui/internal/ui/i18n"
 )
 
@@ -45,7 +46,7 @@ func (m *Model) openRewindMenu() tea.Cmd {
 }
 
 // displayLine returns a line as it was typed, with the node's name unless it went to the lab.
-func displayLine(t lab.TypedLine) string {
+func displayLine(t commands.TypedLine) string {
 	if t.Node == "" {
 		return t.Line
 	}

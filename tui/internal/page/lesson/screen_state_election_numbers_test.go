@@ -67,7 +67,7 @@ func electionTotals(events []view.Event) (highestEpoch, mostVotes int) {
 func isTimeOfAnEvent(events []view.Event, seconds float64) bool {
 	const rounding = 0.0051
 	beginnings := []string{
-		lab.EventKilled, lab.EventStopped, lab.EventPaused, lab.EventFault, lab.EventNewIP, lab.EventOutage,
+		view.EventKilled, view.EventStopped, view.EventPaused, lab.EventFault, view.EventNewIP, view.EventOutage,
 		event.ClusterPFail, event.ClusterElection,
 	}
 	for _, first := range events {

@@ -46,7 +46,7 @@ func (x *groundTruth) storedWrites() (n int, ok bool) {
 		if master.Spec().Cluster || !x.isRunning(id) {
 			return 0, false
 		}
-		replies, err := master.Probe(x.tb.Context(), []string{"LLEN", "visits:1"})
+		replies, err := master.Part().Probe(x.tb.Context(), []string{"LLEN", "visits:1"})
 		if err != nil || replies[0].Err() != nil {
 			return 0, false
 		}

@@ -164,7 +164,7 @@ func (x *groundTruth) checkReshard(f lesson.Frame) {
 // checkPulses checks the signs that travel from the program to Redis, and from a cluster's masters to their replicas.
 func (x *groundTruth) checkPulses(f lesson.Frame) {
 	const pulseTime = time.Second // longer than a sign stays and the next view takes
-	if done := x.lab.Loads()[0].Done; done != x.writesDone {
+	if done := x.lab.Parts().Clients.Loads()[0].Done; done != x.writesDone {
 		x.writesDone, x.lastWriteAt = done, f.View.At
 	}
 	pulses, links, flows := 0, 0, flowPattern.MatchString(text(f.Picture))

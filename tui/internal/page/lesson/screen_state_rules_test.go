@@ -159,7 +159,7 @@ func (x *groundTruth) readEvents() {
 		case e.Kind == event.ClusterElection:
 			x.elections[e.Node] = candidacy{x.masterByReplica[e.Node], e.At.Add(2 * downAfter)}
 		case name == "+promoted-slave", name == "+switch-master", strings.HasPrefix(name, "-failover-abort"), e.Kind == event.ClusterWon, e.Kind == event.ClusterFollow,
-			e.Kind == lab.EventKilled, e.Kind == event.ClusterBack && e.Fields["node"] == x.elections[e.Node].master:
+			e.Kind == view.EventKilled, e.Kind == event.ClusterBack && e.Fields["node"] == x.elections[e.Node].master:
 			delete(x.elections, e.Node)
 		case name == "+odown": // reports stay valid for a while, so they can add up although a majority was never cut off at once
 			x.wasLost[x.nodeAt(e.Fields["addr"])] = true
@@ -301,7 +301,7 @@ func extractNumbers(re *regexp.Regexp, lines []string) (found []float64) {
 }
 
 func (x *groundTruth) checkFigures(f lesson.Frame) {
-	load, failed := x.lab.Loads()[0], 0
+	load, failed := x.lab.Parts().Clients.Loads()[0], 0
 	for _, n := range load.Errors {
 		failed += n
 	}
@@ -320,7 +320,7 @@ func (x *groundTruth) checkFigures(f lesson.Frame) {
 	for _, n := range extractNumbers(laneOutagePattern, f.Failovers) {
 		had := slices.ContainsFunc(x.lab.Events(), func(e view.Event) bool {
 			d, err := time.ParseDuration(e.Fields["after"])
-			return e.Kind == lab.EventWriting && err == nil && (d.Seconds()-n)*(d.Seconds()-n) < 0.051*0.051
+			return e.Kind == view.EventWriting && err == nil && (d.Seconds()-n)*(d.Seconds()-n) < 0.051*0.051
 		})
 		x.checkRule(had && len(longest) == 1 && n <= longest[0]+0.051, ruleSameOutage, f, "the program had no outage of %.1f s", n)
 	}

@@ -128,17 +128,17 @@ func parseEvents(script string) []view.Event {
 		e := view.Event{Seq: uint64(len(out) + 1), At: sentinelStart.Add(time.Duration(seconds * float64(time.Second))), Node: strings.Trim(words[1], "-"), Text: words[2]}
 		switch name, payload, _ := strings.Cut(e.Text, " "); {
 		case name[0] == '+' || name[0] == '-':
-			e.Kind = lab.EventSentinel
+			e.Kind = view.EventSentinel
 			w := strings.Fields(payload)
 			e.Fields = map[string]string{"name": name, "payload": payload, "master": "mymaster", "role": w[0]}
 		case strings.Contains(e.Text, "killed"):
-			e.Kind = lab.EventKilled
+			e.Kind = view.EventKilled
 		case strings.Contains(e.Text, "work again"):
-			e.Kind = lab.EventWriting
+			e.Kind = view.EventWriting
 		case strings.Contains(e.Text, "failed"):
-			e.Kind = lab.EventOutage
+			e.Kind = view.EventOutage
 		default:
-			e.Kind = lab.EventStarted
+			e.Kind = view.EventStarted
 		}
 		out = append(out, e)
 	}

@@ -9,7 +9,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises/kit"
-	"redislab/lab"
+	"redislab/lab/callopt"
 	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/tui/internal/lesson/step"
@@ -136,7 +136,7 @@ func (m *stepModel) runLabCommand(text string) tea.Cmd {
 	m.text.writeCommand(c)
 	return m.startCommand(func(ctx context.Context, s Session) operationDoneMsg {
 		done := operationDoneMsg{command: text}
-		ctx = lab.WithTerminal(ctx, lab.Terminal{Lang: lang}) // so that it is answered and recorded like a typed line
+		ctx = callopt.WithTerminal(ctx, callopt.Terminal{Lang: lang}) // so that it is answered and recorded like a typed line
 		if done.Reply, done.Err = s.RunLabCommand(ctx, text); done.Err != nil {
 			done.Reply = "(error) " + say.In(lang, done.Err)
 		}

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"redislab/exercises/kit"
-	"redislab/lab"
 	"redislab/lab/backend"
+	"redislab/lab/commands"
 	"redislab/lab/view"
 	"redislab/tui/internal/lesson/step"
 )
@@ -36,7 +36,7 @@ func (w stepWorld) Effect(c kit.Cmd) (e step.Effect) {
 	if l == nil || c.Node != kit.LabNode {
 		return e
 	}
-	spec, names := lab.LookupCommand(l.Shell().Equivalent(c.Line))
+	spec, names := commands.Lookup(l.Parts().Commands.Shell().Equivalent(c.Line))
 	switch spec.Name {
 	case "kill", "stop":
 		e.States = []view.NodeState{view.StateKilled, view.StateStopped}

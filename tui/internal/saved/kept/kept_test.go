@@ -228,7 +228,7 @@ func TestThePlaygroundWritesToEachFinishedLab(t *testing.T) {
 					t.Errorf("%d writes, with the errors %v; want some, without errors", writes.Done, writes.Errors)
 				}
 				removed := r.Lab().Node("node-3")
-				if h.Lesson.ID == documents.ResizeID && slices.Contains(r.Lab().ClusterOptions("client").Addrs, removed.Addr()) {
+				if h.Lesson.ID == documents.ResizeID && slices.Contains(r.Lab().Parts().Clients.ClusterOptions("client").Addrs, removed.Addr()) {
 					t.Error("clients ask node-3 for the slots, want only members asked")
 				}
 			})

@@ -1,0 +1,9 @@
+package faults_test
+
+import (
+	"testing"
+
+	"redislab/lab/internal/tests/labtest"
+)
+
+func TestMain(m *testing.M) { labtest.Main(m) }
