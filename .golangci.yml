@@ -17,7 +17,7 @@ linters:
       - path: ^((exercises/practice/shop|lab/examples)/.*|lab/inproc/manual)_test\.go$
         linters: [errcheck]
       # These tests discard errors on purpose, to see what the lab does about that.
-      - path: ^(lab/inproc/(strict|loan)|docker/same_verdicts)_test\.go$
+      - path: ^(lab/inproc/(strict|loan|ignored_errors)|docker/same_verdicts)_test\.go$
         linters: [errcheck]
       # These files are frozen copies of a released manual's examples.
       - path: ^\.ci/promise/(fragments|guide|linked_files|shared_lab|simulated)_test\.go$
