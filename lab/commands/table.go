@@ -66,7 +66,8 @@ type helpSection struct {
 func text(en, zh string) say.Text { return say.Text{En: en, Zh: zh} }
 
 func helpSections() []helpSection {
-	network := text("Network: CLASS is client, replication, bus or sentinel", "网络：CLASS 是 client、replication、bus 或 sentinel")
+	network := text("Network: CLASS is client, replication, bus or sentinel",
+		"网络：CLASS 是 client、replication、bus 或 sentinel")
 	return []helpSection{
 		{text("Processes and machines", "进程与机器"), lists.Map(faults.Processes(), specOf)},
 		{text("Memory and disk", "内存与磁盘"), lists.Map(faults.Storage(), specOf)},

@@ -40,7 +40,8 @@ func parseNewIP(names []string) (Run, error) {
 
 // NewIP restarts a node under an IP address that is new to the lab.
 func (p *Part) NewIP(ctx context.Context, n *fleet.Node) error {
-	return p.audit.Record(ctx, audit.ChangeOf(n, "new-ip", ""), audit.FailsThroughAll, p.fleet.NewIPs(ctx, []*fleet.Node{n}))
+	err := p.fleet.NewIPs(ctx, []*fleet.Node{n})
+	return p.audit.Record(ctx, audit.ChangeOf(n, "new-ip", ""), audit.FailsThroughAll, err)
 }
 
 func takeIP() Fault {

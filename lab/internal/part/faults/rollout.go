@@ -56,7 +56,7 @@ func parseRolloutArgs(args []string) (names []string, readiness string, err erro
 			return nil, "", say.Errorf("a rolling update takes only the setting readiness, not %q", "滚动更新只接受设置 readiness，不接受 %q", name)
 		default:
 			readiness = value
-			err = cmp.Or(err, backend.NodeSpec{Directives: []backend.Directive{backend.Directive{Name: name, Value: value}}}.ValidateDeployment())
+			err = cmp.Or(err, backend.NodeSpec{Directives: []backend.Directive{{Name: name, Value: value}}}.ValidateDeployment())
 		}
 	}
 	return names, readiness, err

@@ -11,13 +11,13 @@ import (
 
 // perNode is a value that a fault keeps for each node. The zero value means that the node has no such fault.
 //
-// A rewind and a checkpoint save the values, so T must survive encoding/json. In the new lab, the nodes have their
-// settings back by themselves. A reset drops the values. The commands repair and settle call undo, and then drop the
-// node's value.
+// A rewind and a checkpoint save the values, so T must survive encoding/json. Nodes that run in this process get
+// their own settings back with their memory. A reset drops the values. The commands repair and settle call undo, and
+// then drop the node's value.
 type perNode[T comparable] struct {
 	key  string                                             // in a checkpoint; never change it
 	undo func(*Part, context.Context, *fleet.Node, T) error // is called when the node runs
-	ease func(*T)                                           // changes the value before a repair starts the node; may be nil
+	ease func(*T)                                           // is called before a repair's start; may be nil
 }
 
 // cell holds the value of one node.
