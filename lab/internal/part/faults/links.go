@@ -18,82 +18,85 @@ import (
 	"redislab/lab/view/rule"
 )
 
-// linkRules returns the faults whose whole line is a rule of package rule.
+// linkRules returns the faults whose whole line is a rule of package rule, each before its twin for one direction.
 func linkRules() []Fault {
-	oneWay := text("the same in one direction", "同上，只影响一个方向")
-	rules := []Fault{
-		{
-			Name: "cut", Args: "NODE NODE [CLASS]", Help: text("block a link", "切断链路"),
-			Needs: backend.CanFault, Events: []string{view.EventFault},
-			Example: fault.Example{Topology: "one-to-many:1", Args: "master node-2", Changes: "links"},
-			Menu: fault.Menu{
-				Key: "c", Label: rule.Cut.Label(), Note: text("a link; its connections stay open", "双向；连接不关闭"),
-			},
-			Search: fault.Search{Weight: 3, HitsSentinels: true},
-		},
-		{
-			Name: "cut-one-way", Args: "FROM TO [CLASS]", Help: oneWay,
-			Needs:   backend.CanOneWay,
-			Example: fault.Example{Topology: "one-to-many:1", Args: "node-1 node-2 replication", Changes: "links"},
-			Menu: fault.Menu{
-				Key: "o", Label: text("cut one way", "单向切断"), Note: text("only what one side sends", "只切断一方发出的数据"),
-			},
-		},
-		{
-			Name: "delay", Args: "NODE NODE DURATION [CLASS]", Help: text("add latency", "增加延迟"),
-			Needs:   backend.CanDelay,
-			Example: fault.Example{Args: "node-1 client 200ms", Changes: "write", Then: "redis-cli -p node-1 set a 1"},
-			Menu: fault.Menu{
-				Key: "d", Label: rule.Delay.Label(), Note: text("every byte arrives later", "所有数据都延迟到达"),
-				Question: text("How long is the delay?", "延迟多久？"),
-			},
-			Search: fault.Search{Weight: 2, HitsSentinels: true, Endings: []string{"* 20ms", "* 200ms", "* 1s", "* 3s"}},
-		},
-		{
-			Name: "delay-one-way", Args: "FROM TO DURATION [CLASS]", Help: oneWay,
-			Needs:   backend.CanOneWay,
-			Example: fault.Example{Topology: "one-to-many:1", Args: "node-1 node-2 10ms", Changes: "links"},
-		},
-		{
-			Name: "drop", Args: "NODE NODE PROBABILITY [CLASS]", Help: text("lose packets", "丢包"),
-			Needs: backend.CanDelay, Chancy: true,
-			Example: fault.Example{Topology: "one-to-many:1", Args: "node-1 node-2 0.1", Changes: "links"},
-			Menu: fault.Menu{
-				Key: "x", Label: rule.Drop.Label(), Note: text("packets; TCP resends them", "TCP 需要重传"),
-				Question: text("What share of packets is lost?", "丢包率是多少？"),
-			},
-			Search: fault.Search{Weight: 1, HitsSentinels: true, Endings: []string{"* 0.1", "* 0.3", "* 0.6"}},
-		},
-		{
-			Name: "drop-one-way", Args: "FROM TO PROBABILITY [CLASS]", Help: oneWay,
-			Needs:   backend.CanOneWay,
-			Example: fault.Example{Topology: "one-to-many:1", Args: "node-1 node-2 0.1", Changes: "links"},
-		},
-		{
-			Name: "bandwidth", Args: "NODE NODE SIZE [CLASS]", Help: text("limit bytes per second", "限制每秒字节数"),
-			Needs:   backend.CanDelay,
-			Example: fault.Example{Topology: "one-to-many:1", Args: "node-1 node-2 1mb", Changes: "links"},
-			Menu: fault.Menu{
-				Key: "b", Label: rule.Bandwidth.Label(),
-				Note: text("a link carries only so much a second", "限制链路每秒传输的字节数"), More: true,
-				Question: text("How much does the link carry?", "带宽是多少？"),
-			},
-			Search: fault.Search{Weight: 2, Endings: []string{"* 1kb", "* 100kb", "* 10mb"}},
-		},
-		{
-			Name: "bandwidth-one-way", Args: "FROM TO SIZE [CLASS]", Help: oneWay,
-			Needs:   backend.CanOneWay,
-			Example: fault.Example{Topology: "one-to-many:1", Args: "node-1 node-2 1mb", Changes: "links"},
-		},
+	return []Fault{
+		cut(), oneWay("cut", "FROM TO [CLASS]", "node-1 node-2 replication", fault.Menu{
+			Key: "o", Label: text("cut one way", "单向切断"), Note: text("only what one side sends", "只切断一方发出的数据"),
+		}),
+		delay(), oneWay("delay", "FROM TO DURATION [CLASS]", "node-1 node-2 10ms", fault.Menu{}),
+		drop(), oneWay("drop", "FROM TO PROBABILITY [CLASS]", "node-1 node-2 0.1", fault.Menu{}),
+		bandwidth(), oneWay("bandwidth", "FROM TO SIZE [CLASS]", "node-1 node-2 1mb", fault.Menu{}),
 	}
-	for i := range rules {
-		r := &rules[i]
-		r.IsRule, r.Undo, r.Meets, r.states = true, "heal NODE *", faultlog.Connections, linkStates()
-		r.parse = func(args []string) (Run, error) { return parseLinkFault(append([]string{r.Name}, args...)) }
-		rest := strings.Join(strings.Fields(r.Example.Args)[2:], " ")
-		r.Example.Miss, r.Example.MissOn = r.Name+" node-3 node-2 "+rest, "one-to-many:2" // two replicas never talk
-	}
-	return rules
+}
+
+func cut() Fault {
+	return linkRule(Fault{
+		Name: "cut", Args: "NODE NODE [CLASS]", Help: text("block a link", "切断链路"),
+		Needs: backend.CanFault, Events: []string{view.EventFault},
+		Example: fault.Example{Topology: "one-to-many:1", Args: "master node-2", Changes: "links"},
+		Menu: fault.Menu{
+			Key: "c", Label: rule.Cut.Label(), Note: text("a link; its connections stay open", "双向；连接不关闭"),
+		},
+		Search: fault.Search{Weight: 3, HitsSentinels: true},
+	})
+}
+
+func delay() Fault {
+	return linkRule(Fault{
+		Name: "delay", Args: "NODE NODE DURATION [CLASS]", Help: text("add latency", "增加延迟"),
+		Needs:   backend.CanDelay,
+		Example: fault.Example{Args: "node-1 client 200ms", Changes: "write", Then: "redis-cli -p node-1 set a 1"},
+		Menu: fault.Menu{
+			Key: "d", Label: rule.Delay.Label(), Note: text("every byte arrives later", "所有数据都延迟到达"),
+			Question: text("How long is the delay?", "延迟多久？"),
+		},
+		Search: fault.Search{Weight: 2, HitsSentinels: true, Endings: []string{"* 20ms", "* 200ms", "* 1s", "* 3s"}},
+	})
+}
+
+func drop() Fault {
+	return linkRule(Fault{
+		Name: "drop", Args: "NODE NODE PROBABILITY [CLASS]", Help: text("lose packets", "丢包"),
+		Needs: backend.CanDelay, Chancy: true,
+		Example: fault.Example{Topology: "one-to-many:1", Args: "node-1 node-2 0.1", Changes: "links"},
+		Menu: fault.Menu{
+			Key: "x", Label: rule.Drop.Label(), Note: text("packets; TCP resends them", "TCP 需要重传"),
+			Question: text("What share of packets is lost?", "丢包率是多少？"),
+		},
+		Search: fault.Search{Weight: 1, HitsSentinels: true, Endings: []string{"* 0.1", "* 0.3", "* 0.6"}},
+	})
+}
+
+func bandwidth() Fault {
+	return linkRule(Fault{
+		Name: "bandwidth", Args: "NODE NODE SIZE [CLASS]", Help: text("limit bytes per second", "限制每秒字节数"),
+		Needs:   backend.CanDelay,
+		Example: fault.Example{Topology: "one-to-many:1", Args: "node-1 node-2 1mb", Changes: "links"},
+		Menu: fault.Menu{
+			Key: "b", Label: rule.Bandwidth.Label(),
+			Note: text("a link carries only so much a second", "限制链路每秒传输的字节数"), More: true,
+			Question: text("How much does the link carry?", "带宽是多少？"),
+		},
+		Search: fault.Search{Weight: 2, Endings: []string{"* 1kb", "* 100kb", "* 10mb"}},
+	})
+}
+
+func oneWay(twin, args, example string, menu fault.Menu) Fault {
+	return linkRule(Fault{
+		Name: twin + "-one-way", Args: args, Help: text("the same in one direction", "同上，只影响一个方向"),
+		Needs: backend.CanOneWay, Menu: menu,
+		Example: fault.Example{Topology: "one-to-many:1", Args: example, Changes: "links"},
+	})
+}
+
+// linkRule fills in what the records of all rules share.
+func linkRule(f Fault) Fault {
+	f.IsRule, f.Undo, f.Meets, f.states = true, "heal NODE *", faultlog.Connections, linkStates()
+	f.parse = func(args []string) (Run, error) { return parseLinkFault(append([]string{f.Name}, args...)) }
+	rest := strings.Join(strings.Fields(f.Example.Args)[2:], " ")
+	f.Example.Miss, f.Example.MissOn = f.Name+" node-3 node-2 "+rest, "one-to-many:2" // two replicas never talk
+	return f
 }
 
 func isolate() Fault {

@@ -12,7 +12,7 @@ func (e UnknownNameError) Unwrap() error { return e.error }
 
 func (e UnknownNameError) Is(target error) bool { return target == faultlog.ErrUnknownName }
 
-// NoSuchNode returns the error for a name that is no node's. It lists the nodes.
+// NoSuchNode returns the error for an unknown name, which lists the lab's nodes.
 func (fl *Fleet) NoSuchNode(name string) error {
 	return UnknownNameError{say.Errorf("no node %q in this lab, which has %v", "实验环境中没有节点 %q，现有：%v", name, fl.IDs())}
 }
