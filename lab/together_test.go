@@ -40,11 +40,7 @@ func TestFeaturesTogether(t *testing.T) {
 	for _, seed := range chosenSeeds(t, testset.Count(2, testset.SampleSize(80, 1000))) {
 		t.Run(strconv.Itoa(seed), func(t *testing.T) {
 			inproc.Repeat(t, uint64(seed), func(t *testing.T, first *inproc.Backend) {
-				newBackend := func() backend.Backend {
-					b := inproc.Sim(inproc.Seed(uint64(seed)))
-					b.Faults().(interface{ Stagger() }).Stagger() // as Repeat does for the first
-					return b
-				}
+				newBackend := func() backend.Backend { return inproc.Repeatable(uint64(seed)) }
 				playTrial(t, seed, first, newBackend, score)
 			})
 		})

@@ -72,10 +72,14 @@ func Bubble(t *testing.T, body func(t *testing.T)) {
 func Repeat(t *testing.T, seed uint64, body func(t *testing.T, b *Backend)) {
 	t.Helper()
 	defer watchRealPorts(t, 0)()
-	simtime.Run(t, simtime.Repeat, int64(seed), func(t *testing.T) {
-		b := Sim(Seed(seed))
-		b.isStaggered = true
-		b.fabric.Stagger()
-		body(t, b)
-	})
+	simtime.Run(t, simtime.Repeat, int64(seed), func(t *testing.T) { body(t, Repeatable(seed)) })
+}
+
+// Repeatable returns the kind of backend that [Repeat] gives its body. Use it for further labs in that body: on [Sim],
+// the order of simultaneous events can vary.
+func Repeatable(seed uint64) *Backend {
+	b := Sim(Seed(seed))
+	b.isStaggered = true
+	b.fabric.Stagger()
+	return b
 }

@@ -116,7 +116,7 @@ func (r *run) rewind() {
 	if err := r.Close(); err != nil {
 		r.t.Fatal(err)
 	}
-	r.patient, r.causes = start(r.t, ex, inproc.Sim(inproc.Seed(1))), nil
+	r.patient, r.causes = start(r.t, ex, inproc.Repeatable(1)), nil // the runs with and without a repair must agree
 	r.truth.forgetWritesAfter(r.ackedBeforeLine)
 	r.truth.follow(r.Lab())
 	r.truth.record(r.patient)
@@ -366,7 +366,7 @@ func (r *run) wasLosingWrites(m *moment) bool {
 	return r.truth.ackedBetween(r.truth.moments[i].acked, m.acked).without(r.served(last)) > 0
 }
 
-// pastFaults are schedules that once got harmful advice, useless advice or a false finding.
+// pastFaults are schedules that once got harmful advice, useless advice, a false finding or a false rejection.
 var pastFaults = []string{
 	`one-to-one | wait 2s | pause node-2 | kill node-1 | restart node-1`,
 	"sentinel down-after-milliseconds=1000 replica-priority=0 | wait 2s | delay node-1 * 1s",
@@ -398,6 +398,8 @@ var pastFaults = []string{
 	"single | wait 2s | node-1> REPLICAOF {host:node-1} {port:node-1} | wait 5s | stop node-1 | restart node-1",
 	"one-to-one repl-timeout=8 repl-ping-replica-period=2 | wait 2s | node-2> CONFIG SET replica-read-only no | " +
 		"node-2> SET own 1 | wait 5s | pause node-2 | wait 15s | isolate node-2 | wait 2s | rewind",
+	"cluster cluster-node-timeout=2000 cluster-require-full-coverage=no | wait 8s | node-5> SHUTDOWN NOSAVE | " +
+		"wait 8s | rewind | wait 15s | isolate node-3",
 	"sentinel down-after-milliseconds=5000 min-replicas-to-write=1 min-replicas-max-lag=2 | wait 8s | " +
 		"sentinel-1> SENTINEL SET mymaster quorum 4 | wait 4s | stop node-1 | wait 3s | restart node-1 | wait 2s | " +
 		"cut sentinel-1 sentinel-2 | wait 1s | partition node-1,node-3 node-2,sentinel-1,sentinel-2,sentinel-3,client",
