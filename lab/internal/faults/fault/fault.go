@@ -15,7 +15,7 @@ import (
 
 // Menu says how the faults menu offers a command. The menu asks for the node or link with which the command's arguments begin.
 type Menu struct {
-	Key         string // "" leaves the command out
+	Key         string // one that is free on its page; "" leaves the command out
 	Label, Note say.Text
 	Needs       backend.Capability // of a repair: what its fault needs
 

@@ -21,11 +21,11 @@ type Spec struct {
 	Needs   backend.Capability                                        // of the backend; "" for nothing
 	NeedsOn func(b backend.Backend, args []string) backend.Capability // overrides Needs
 
-	Method   string   // the call of a lab.Node's method that does the same
+	Method   string   // the call of a lab.Node's method that does the same; "" if there is none
 	Events   []string // it leaves one of these; nil if a learner can do without the command
 	EndsNode bool     // the node is down afterwards
 	Chancy   bool     // replies after it differ from run to run
-	Menu     Menu
+	Menu     Menu     // optional, as is Search; see fault.go
 	Search   Search
 
 	IsRule    bool // the whole line is a rule of package rule
@@ -44,7 +44,7 @@ type Example struct {
 	Args     string // the words after the command's name, beginning with node-1 if it takes any node
 
 	// A fault has one of these two. Probe is a Redis command to which node-1 then gives another reply, such as
-	// "CONFIG GET maxmemory". Changes names something else that the tests look at: see observeLab.
+	// "CONFIG GET maxmemory". Changes names something else that observeLab looks at, in the tests of package moments.
 	Probe, Changes string
 
 	// These are for a command with Meets. Then has the lines after the example that give it something to meet.

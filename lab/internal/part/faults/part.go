@@ -1,7 +1,7 @@
 // Package faults has one record for each fault and repair: its words, arguments, effect, undo, state and example.
 //
-// To add a fault, write a file like damage.go or kill.go, and name its record in table.go. Then run make generate.
-// TestEveryRecordIsComplete says what a record lacks.
+// To add a fault, write a file like damage.go or kill.go, and name its record in table.go.
+// .github/ARCHITECTURE.md#add-a-fault has the steps.
 package faults
 
 import (
