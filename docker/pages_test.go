@@ -35,7 +35,7 @@ func pageExamples() []pageExample {
 		{page: "README.md", name: "backend", mark: "redis-cli -p 7001", run: runBackendExample},
 		{page: "README.md", name: "image", mark: "make containers", run: runImageExample},
 		{page: "README.md", name: "failover", mark: "TestFailoverInContainers", run: runFailoverExample},
-		{page: "README.md", name: "export", mark: "WITH=docker", whyNot: "TestExportWithDocker in package lab runs it"},
+		{page: "README.md", name: "export", mark: "WITH=docker", whyNot: "TestExportWithDocker in .ci/repo runs it"},
 		{page: "REFERENCE.md", name: "one container", mark: "docker run", run: runOneContainerExample},
 		{page: "REFERENCE.md", name: "Python", mark: "DockerContainer(", whyNot: noTestcontainers},
 		{page: "REFERENCE.md", name: "Java", mark: "GenericContainer<>(", whyNot: noTestcontainers},
