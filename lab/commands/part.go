@@ -6,8 +6,13 @@ package commands
 
 import (
 	"context"
+	"net"
 	"sync"
 
+	"github.com/redis/go-redis/v9"
+
+	"redislab/lab/internal/clients/history"
+	"redislab/lab/internal/clients/load"
 	"redislab/lab/internal/commands/program"
 	"redislab/lab/internal/nodes/poll"
 	"redislab/lab/internal/part/audit"
@@ -17,6 +22,7 @@ import (
 	"redislab/lab/internal/part/launch"
 	"redislab/lab/internal/part/moments"
 	"redislab/lab/internal/part/reshape"
+	"redislab/lab/view"
 )
 
 // Part runs commands in one lab.
@@ -25,7 +31,7 @@ type Part struct {
 	launch  *launch.Part
 	audit   *audit.Part
 	faults  *faults.Part
-	clients *clients.Part
+	clients Clients
 	reshape *reshape.Part
 	moments *moments.Part
 
@@ -33,9 +39,27 @@ type Part struct {
 	refusals []Refusal // by nodes, while scenarios played
 }
 
+// Clients is what the commands need of package clients.
+type Clients interface {
+	Do(ctx context.Context, n *fleet.Node, args ...any) *redis.Cmd
+	NewSession(*fleet.Node) clients.Session
+	OwnDialer(end string) func(ctx context.Context, network, addr string) (net.Conn, error)
+	HasFrontEndAt(addr string) bool
+	MasterOf(v view.View, key, node string) (view.Mastership, error)
+	WriteBytes(ctx context.Context, n *fleet.Node, bytes int) error
+
+	Load(kind view.LoadKind, perSecond int) error
+	LoadLargeWrites(perSecond int, size int64) error
+	Loads() []view.LoadStatus
+	LoadStatus(view.LoadKind) view.LoadStatus
+	WriteLoadStops() []load.Stop
+	UnvisitedMaster() string
+	History() *history.History
+}
+
 // New returns the part that commands the given ones.
 func New(
-	fl *fleet.Fleet, l *launch.Part, a *audit.Part, f *faults.Part, c *clients.Part, r *reshape.Part, m *moments.Part,
+	fl *fleet.Fleet, l *launch.Part, a *audit.Part, f *faults.Part, c Clients, r *reshape.Part, m *moments.Part,
 ) *Part {
 	return &Part{fleet: fl, launch: l, audit: a, faults: f, clients: c, reshape: r, moments: m}
 }

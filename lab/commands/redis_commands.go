@@ -55,15 +55,15 @@ func (p *Part) runRecordingEffect(ctx context.Context, c Command, line string) (
 // Send sends one command to the node with its cached client.
 func (p *Part) Send(ctx context.Context, n *fleet.Node, args ...any) *redis.Cmd {
 	if !p.audit.AnswersForSlips() || !isFaultCommand(args) {
-		return p.clients.Client(n).Do(ctx, args...)
+		return p.clients.Do(ctx, n, args...)
 	}
 	call, sent := caller.Find(), TypedLine{Node: n.ID(), Line: lineOf(args)} // only now, since most commands are no faults
 	if !call.IsFromUser() {
-		return p.clients.Client(n).Do(ctx, args...)
+		return p.clients.Do(ctx, n, args...)
 	}
 	wasReachable := n.State() == view.StateUp && !p.fleet.IsSilent(rule.ClientEnd, n.Addr())
 	hasChanged := p.watchCommand(ctx, n, sent)
-	cmd := p.clients.Client(n).Do(ctx, args...)
+	cmd := p.clients.Do(ctx, n, args...)
 	f, err := faultlog.Fault{Line: sent.text(), OnlyWarns: true}, cmd.Err()
 	mayBlock := slices.Contains(blockingCommands, strings.ToLower(fmt.Sprint(args[0])))
 	switch {

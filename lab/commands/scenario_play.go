@@ -175,7 +175,8 @@ func (s Scenario) PlayLines(ctx context.Context, p *Part, judge func(Expectation
 	defer background.Wait()
 	backgroundCtx, cancel := context.WithCancel(callopt.WithTerminal(ctx, callopt.Terminal{}))
 	defer cancel()
-	player := scenarioPlayer{p, map[nodeGeneration]*redis.Client{}, caller.Of(ctx), s.IsFromSearch, new(atomic.Int64)}
+	conns := map[nodeGeneration]clients.Session{}
+	player := scenarioPlayer{p, conns, caller.Of(ctx), s.IsFromSearch, new(atomic.Int64)}
 	var malformedErr error
 	delay := s.startDelay(player.sinceStart())
 	for i, t := range s.Lines {
@@ -233,7 +234,7 @@ func (s Scenario) startDelay(ready time.Duration) time.Duration {
 // scenarioPlayer types the lines of one scenario.
 type scenarioPlayer struct {
 	part  *Part
-	conns map[nodeGeneration]*redis.Client // one for each life of a node, so that MULTI and SELECT affect the lines after them
+	conns map[nodeGeneration]clients.Session // one for each life of a node, so that MULTI and SELECT affect later lines
 
 	call         caller.Call // that plays the scenario
 	isFromSearch bool
@@ -311,9 +312,7 @@ func (s scenarioPlayer) send(ctx context.Context, t TypedLine) (refused []Refusa
 	}
 	key := nodeGeneration{n, n.Generation()}
 	if s.conns[key] == nil {
-		// Lines are sent one by one, so they share a connection in any pool. A pool of one would refuse to dial for a
-		// second after each failure.
-		s.conns[key] = s.part.clients.Client(n, func(*redis.Options) {})
+		s.conns[key] = p.clients.NewSession(n)
 	}
 	c, wasReachable := s.conns[key], n.State() == view.StateUp && !p.fleet.IsSilent(rule.ClientEnd, n.Addr())
 	defer context.AfterFunc(ctx, func() { _ = c.Close() })() // go-redis waits for a reply whether or not ctx is canceled

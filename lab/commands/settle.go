@@ -40,7 +40,7 @@ func (p *Part) waitForRecovery(ctx context.Context, check func(view.View) []say.
 		return missing
 	})
 	if errors.Is(err, context.DeadlineExceeded) {
-		return p.clients.Ledger().History().Report(history.Violation{Rule: history.NoRecovery, Err: err})
+		return p.clients.History().Report(history.Violation{Rule: history.NoRecovery, Err: err})
 	}
 	return err
 }

@@ -49,9 +49,9 @@ func StartAtomic(ctx context.Context, from, to Node, slots []int) (*AtomicMigrat
 	}
 	if from.Version().IsValkey() {
 		command := append(append([]any{"CLUSTER", "MIGRATESLOTS", "SLOTSRANGE"}, bounds...), "NODE", to.ClusterID())
-		return a, nodeError(from, from.Client().Do(ctx, command...).Err())
+		return a, nodeError(from, from.Do(ctx, command...).Err())
 	}
-	a.taskID, err = to.Client().Do(ctx, append([]any{"CLUSTER", "MIGRATION", "IMPORT"}, bounds...)...).Text()
+	a.taskID, err = to.Do(ctx, append([]any{"CLUSTER", "MIGRATION", "IMPORT"}, bounds...)...).Text()
 	return a, nodeError(to, err)
 }
 
@@ -95,9 +95,9 @@ func (a *AtomicMigration) pollRedis(ctx context.Context) (state string, err erro
 // Cancel asks the servers to give up the move. Valkey cancels all moves of the source.
 func (a *AtomicMigration) Cancel(ctx context.Context) {
 	if a.taskID != "" {
-		_ = a.To.Client().Do(ctx, "CLUSTER", "MIGRATION", "CANCEL", "ID", a.taskID) // the caller has a better error
+		_ = a.To.Do(ctx, "CLUSTER", "MIGRATION", "CANCEL", "ID", a.taskID) // the caller has a better error
 	} else {
-		_ = a.From.Client().Do(ctx, "CLUSTER", "CANCELSLOTMIGRATIONS")
+		_ = a.From.Do(ctx, "CLUSTER", "CANCELSLOTMIGRATIONS")
 	}
 }
 
@@ -110,7 +110,7 @@ func lostJobError(n Node, err error) error {
 
 // findJob sends a command that lists migrations, the newest first, and returns the fields of the first one whose field has the value.
 func findJob(ctx context.Context, n Node, field, value string, command ...any) (map[string]string, error) {
-	jobs, err := n.Client().Do(ctx, command...).Slice()
+	jobs, err := n.Do(ctx, command...).Slice()
 	if err == redis.Nil {
 		return nil, nil
 	}

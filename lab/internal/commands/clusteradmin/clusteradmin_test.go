@@ -1,12 +1,14 @@
 package clusteradmin_test
 
 import (
+	"context"
 	"strings"
 	"testing"
 
 	"github.com/redis/go-redis/v9"
 
 	"redislab/lab/backend"
+	"redislab/lab/internal/clients/goredis"
 	"redislab/lab/internal/commands/clusteradmin"
 	"redislab/lab/internal/tests/testkit"
 	"redislab/lab/view"
@@ -16,25 +18,31 @@ import (
 )
 
 type node struct {
+	clusteradmin.Node // for the methods that no test calls
 	*testkit.Server
 	id      string
 	version version.Version
 	client  *redis.Client
 }
 
-func (n node) ID() string                                   { return n.id }
-func (n node) ClusterID() string                            { return "id-" + n.id }
-func (n node) Host() string                                 { return "h" }
-func (n node) Port() int                                    { return 1 }
-func (n node) Spec() backend.NodeSpec                       { return backend.NodeSpec{} }
-func (n node) Version() version.Version                     { return n.version }
-func (n node) Client(...func(*redis.Options)) *redis.Client { return n.client }
+func (n node) ID() string               { return n.id }
+func (n node) ClusterID() string        { return "id-" + n.id }
+func (n node) Host() string             { return "h" }
+func (n node) Port() int                { return 1 }
+func (n node) Spec() backend.NodeSpec   { return backend.NodeSpec{} }
+func (n node) Version() version.Version { return n.version }
+
+func (n node) Do(ctx context.Context, args ...any) *redis.Cmd { return n.client.Do(ctx, args...) }
+
+func (n node) Batch(ctx context.Context, commands [][]string) ([]redis.Cmder, error) {
+	return goredis.Batch(ctx, n.client, commands)
+}
 
 func newNode(t *testing.T, id string, v version.Version) node {
 	s := testkit.NewServer(t, testkit.Replies{"info": "", "cluster": "task", "cluster countkeysinslot": 2})
 	c := redis.NewClient(&redis.Options{Dialer: s.DialAddr, Protocol: 2, ReadTimeout: -1})
 	t.Cleanup(func() { _ = c.Close() })
-	return node{s, id, v, c}
+	return node{nil, s, id, v, c}
 }
 
 func TestChecks(t *testing.T) {

@@ -25,7 +25,10 @@ type Node interface {
 	Port() int
 	Spec() backend.NodeSpec
 	Version() version.Version
-	Client(...func(*redis.Options)) *redis.Client
+
+	Do(ctx context.Context, args ...any) *redis.Cmd
+	Batch(ctx context.Context, commands [][]string) ([]redis.Cmder, error) // as goredis.Batch
+	ClusterSlots(ctx context.Context) ([]redis.ClusterSlot, error)
 }
 
 // nodeError adds the node's ID to err. It returns nil for nil.
@@ -38,7 +41,7 @@ func nodeError(n Node, err error) error {
 
 // ClusterInfoNumber returns a number from the node's CLUSTER INFO, or fallback if there is no such field.
 func ClusterInfoNumber(ctx context.Context, n Node, field string, fallback int64) (int64, error) {
-	text, err := n.Client().ClusterInfo(ctx).Result()
+	text, err := n.Do(ctx, "cluster", "info").Text()
 	return view.Number(view.ParseInfo(text), field, fallback), nodeError(n, err)
 }
 
@@ -73,14 +76,7 @@ func Admin(n Node) admin.Node {
 }
 
 func send(ctx context.Context, n Node, commands [][]string) (replies []resp.Value, err error) {
-	p := n.Client().Pipeline()
-	if len(commands) > 1 && commands[0][0] == "MULTI" { // go-redis adds MULTI and EXEC, and finds the errors in EXEC's reply
-		p, commands = n.Client().TxPipeline(), commands[1:len(commands)-1]
-	}
-	for _, words := range commands {
-		p.Do(ctx, lists.Map(words, func(w string) any { return w })...)
-	}
-	results, err := p.Exec(ctx)
+	results, err := n.Batch(ctx, commands)
 	if err != nil {
 		return nil, nodeError(n, err)
 	}

@@ -46,7 +46,7 @@ func (p *Part) BindWhenReady(t testing.TB, awaitReady func()) {
 	p.owner.captureClientLog(p)
 	p.fleet.Life.SetTest(t)
 	if history.Of(t) == nil { // a search has bound its own lab
-		p.clients.Ledger().History().Bind(t)
+		p.clients.History().Bind(t)
 	}
 	audit.WarnOnce(p.fleet.Capabilities().Warning().En)
 	defer p.logKeptData(t) // the wait may add notices, and may end the test

@@ -38,7 +38,7 @@ func (p *Part) Lend(t testing.TB) {
 	borrower.firstSeq = p.fleet.Stream.LastSeq() + 1
 	borrower.captureClientLog(p)
 	before := p.stateBeforeLoan()
-	p.clients.Ledger().History().Bind(t)
+	p.clients.History().Bind(t)
 	t.Cleanup(func() { p.endLoan(borrower, before) })
 	p.setBorrower(borrower)
 }

@@ -4,16 +4,20 @@ package binding
 
 import (
 	"cmp"
+	"io"
 	"sync/atomic"
+	"testing"
+	"time"
 
 	"redislab/lab/commands"
+	"redislab/lab/internal/clients/history"
 	"redislab/lab/internal/part/audit"
-	"redislab/lab/internal/part/clients"
 	"redislab/lab/internal/part/faults"
 	"redislab/lab/internal/part/fleet"
 	"redislab/lab/internal/part/launch"
 	"redislab/lab/internal/part/moments"
 	"redislab/lab/internal/part/reshape"
+	"redislab/lab/view"
 )
 
 // Part knows the tests of one lab.
@@ -22,7 +26,7 @@ type Part struct {
 	launch   *launch.Part
 	audit    *audit.Part
 	faults   *faults.Part
-	clients  *clients.Part
+	clients  Clients
 	reshape  *reshape.Part
 	moments  *moments.Part
 	commands *commands.Part
@@ -35,9 +39,27 @@ type Part struct {
 	afterReset    usageMarks // nil unless the last reset for a loan has worked; only the claimant uses it
 }
 
+// Clients is what the part needs of package clients: what they have experienced, and what a borrower leaves behind.
+type Clients interface {
+	History() *history.History
+	ReportAdoptedClients(testing.TB)
+	LogSoftenings(testing.TB)
+	ForgetSoftenings()
+
+	BeginStory(t testing.TB, isSearch bool)
+	StoryBegan() (time.Time, bool)
+	StoryLines() []view.StoryLine
+	InSimulatedSweep() bool
+	SweepFaultSeq() uint64
+
+	IsOwnConnection(io.Closer) bool
+	HasProxy() bool
+	StopProxy()
+}
+
 // New returns the part for a lab without a test.
 func New(
-	fl *fleet.Fleet, l *launch.Part, a *audit.Part, f *faults.Part, c *clients.Part, r *reshape.Part, m *moments.Part,
+	fl *fleet.Fleet, l *launch.Part, a *audit.Part, f *faults.Part, c Clients, r *reshape.Part, m *moments.Part,
 	language *commands.Part, closeLab func() error,
 ) *Part {
 	return &Part{

@@ -22,7 +22,7 @@ func (p *Part) ConnectThrough(newDialer func() adopt.Dialer) { p.newDialer.Store
 func (p *Part) Adopt(call caller.Call, client redis.UniversalClient, requiredDialer string) {
 	network := p.adoptionNetwork()
 	network.Caller = call.Position()
-	network.ForbidsSockets = p.fleet.InBubble() && !p.Ledger().History().IsWatched() // a search moves to process time instead
+	network.ForbidsSockets = p.fleet.InBubble() && !p.History().IsWatched() // a search moves to process time instead
 	if swept := p.newDialer.Load(); swept != nil {
 		network.Dial, network.DialerName = (*swept)(), "c.Dialer()"
 	} else if p.fleet.InBubble() {

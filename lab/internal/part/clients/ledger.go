@@ -159,8 +159,8 @@ func (g *Ledger) snapshot() *ledgerSnapshot {
 	return &ledgerSnapshot{g.account.Snapshot(), g.history.Writes()}
 }
 
-// restore returns a ledger that begins at the moment.
-func (m *ledgerSnapshot) restore() *Ledger {
+// restoreLedger returns a ledger that begins at a moment.
+func restoreLedger(m *ledgerSnapshot) *Ledger {
 	g := new(Ledger)
 	g.account.Restore(m.account)
 	g.history.Acked(m.acked...)

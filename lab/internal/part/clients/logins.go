@@ -1,28 +1,46 @@
 package clients
 
 import (
+	"context"
+
 	"github.com/redis/go-redis/v9"
 
+	"redislab/lab/internal/clients/goredis"
 	"redislab/lab/internal/commands/clusteradmin"
 	"redislab/lab/internal/nodes/adminconn"
 	"redislab/lab/internal/part/fleet"
 )
 
-// LoggedInNode is a node for the lab's commands that act as a client, such as reshard.
-type LoggedInNode struct {
+// loggedInNode is a node for the lab's commands that act as a client, such as reshard.
+type loggedInNode struct {
 	*fleet.Node
 	part  *Part
 	login adminconn.Login // that works now
 }
 
 // LoggedIn asks the node only if its password may have changed.
-func (p *Part) LoggedIn(n *fleet.Node) LoggedInNode { return LoggedInNode{n, p, n.WorkingLogin()} }
+func (p *Part) LoggedIn(n *fleet.Node) clusteradmin.Node { return p.loggedIn(n) }
+
+func (p *Part) loggedIn(n *fleet.Node) loggedInNode { return loggedInNode{n, p, n.WorkingLogin()} }
+
+func (n loggedInNode) Do(ctx context.Context, args ...any) *redis.Cmd {
+	return n.client().Do(ctx, args...)
+}
+
+func (n loggedInNode) Batch(ctx context.Context, commands [][]string) ([]redis.Cmder, error) {
+	return goredis.Batch(ctx, n.client(), commands)
+}
+
+func (n loggedInNode) ClusterSlots(ctx context.Context) ([]redis.ClusterSlot, error) {
+	//lint:ignore SA1019 CLUSTER SHARDS can omit the slots of a shard with a failed master
+	return n.client().ClusterSlots(ctx).Result()
+}
 
 // Login is for clusteradmin.Admin.
-func (n LoggedInNode) Login() adminconn.Login { return n.login }
+func (n loggedInNode) Login() adminconn.Login { return n.login }
 
-// Client is Node.Client with the login. It ignores options.
-func (n LoggedInNode) Client(...func(*redis.Options)) *redis.Client {
+// client is [Part.Client] with the login.
+func (n loggedInNode) client() *redis.Client {
 	if n.login == (adminconn.Login{Password: n.PasswordAtStart()}) {
 		return n.part.Client(n.Node)
 	}

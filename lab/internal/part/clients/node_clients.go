@@ -224,7 +224,7 @@ const maxFillerCommandBytes = 1024
 // WriteBytes makes a master's replication stream grow by the given number of bytes, with SET commands for a single key.
 func (p *Part) WriteBytes(ctx context.Context, n *fleet.Node, bytes int) error {
 	size := func(value string) int { return len(resp.AppendCommand(nil, "SET", FillerKey, value)) }
-	smallest, client := size(""), p.LoggedIn(n).Client()
+	smallest, client := size(""), p.loggedIn(n).client()
 	for left := bytes; left > smallest; {
 		want := min(left, maxFillerCommandBytes)
 		value := strings.Repeat("x", want-smallest)
@@ -261,3 +261,18 @@ type laterClient struct {
 func (p *Part) counter(ctx context.Context, n *fleet.Node, section, line, part string) (int64, error) {
 	return n.ReadInfoCounter(ctx, func() (map[string]string, error) { return p.Info(ctx, n, section) }, line, part)
 }
+
+// Do sends a command with the node's cached client.
+func (p *Part) Do(ctx context.Context, n *fleet.Node, args ...any) *redis.Cmd {
+	return p.Client(n).Do(ctx, args...)
+}
+
+// Session is a client of one node, whose commands share a connection if they are sent one by one.
+type Session interface {
+	Do(ctx context.Context, args ...any) *redis.Cmd
+	Close() error
+}
+
+// NewSession returns a session, which the lab closes. It has the usual pool, since a pool of one would refuse to dial
+// for a second after each failure.
+func (p *Part) NewSession(n *fleet.Node) Session { return p.Client(n, func(*redis.Options) {}) }

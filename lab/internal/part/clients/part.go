@@ -1,5 +1,9 @@
 // Package clients connects go-redis and other clients to a lab, and follows what they experience: the nodes' own
 // clients, adopted ones, observers, loads, the ledger of writes, and a simulated test's story.
+//
+// The other parts take a [Part] through an interface that names no go-redis client and no redis.Options. Each package
+// that can reach those types adds five seconds to a user's first go test, because the compiler writes their methods
+// anew.
 package clients
 
 import (
@@ -11,6 +15,7 @@ import (
 	"time"
 
 	"redislab/lab/internal/clients/adopt"
+	"redislab/lab/internal/clients/history"
 	"redislab/lab/internal/clients/idle"
 	"redislab/lab/internal/clients/story"
 	"redislab/lab/internal/faults/slotproxy"
@@ -51,6 +56,9 @@ func New(fl *fleet.Fleet, a *audit.Part, f *faults.Part) *Part {
 
 // Ledger returns the lab's account of stamped writes.
 func (p *Part) Ledger() *Ledger { return p.ledger.Load() }
+
+// History returns that of the ledger.
+func (p *Part) History() *history.History { return p.Ledger().History() }
 
 // BeginClose makes the part refuse new loads.
 func (p *Part) BeginClose() {

@@ -24,6 +24,6 @@ func (p *Part) RestoreLoads(saved SavedLoads, lastStamp ledger.Stamp, pause time
 	if saved.ledger == nil {
 		saved.ledger = &ledgerSnapshot{account: ledger.EmptyAfter(lastStamp)}
 	}
-	p.ledger.Store(saved.ledger.restore())
+	p.ledger.Store(restoreLedger(saved.ledger))
 	p.ResumeLoads(saved.loads, pause)
 }

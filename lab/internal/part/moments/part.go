@@ -3,8 +3,13 @@
 package moments
 
 import (
+	"context"
 	"sync"
+	"time"
 
+	"redislab/lab/internal/clients/ledger"
+	"redislab/lab/internal/clients/load"
+	"redislab/lab/internal/commands/expect"
 	"redislab/lab/internal/part/audit"
 	"redislab/lab/internal/part/clients"
 	"redislab/lab/internal/part/faults"
@@ -18,7 +23,7 @@ type Part struct {
 	launch   *launch.Part
 	audit    *audit.Part
 	faults   *faults.Part
-	clients  *clients.Part
+	clients  Clients
 	password string // of lab.WithPassword
 
 	beforeResets resetHistory
@@ -27,8 +32,20 @@ type Part struct {
 	savedMoments []*Moment // see Remember
 }
 
+// Clients is what the part needs of package clients: the loads and their ledger.
+type Clients interface {
+	SaveLoads() clients.SavedLoads
+	LastStamp() ledger.Stamp
+	RestoreLoads(saved clients.SavedLoads, lastStamp ledger.Stamp, pause time.Duration)
+
+	LoadStates() []load.State
+	CountWrites(ctx context.Context, earlier expect.Writes) expect.Writes
+	ForgetLoads()
+	ResumeLoads(loads []load.State, pause time.Duration)
+}
+
 // New returns the part for a fleet.
-func New(fl *fleet.Fleet, l *launch.Part, a *audit.Part, f *faults.Part, c *clients.Part) *Part {
+func New(fl *fleet.Fleet, l *launch.Part, a *audit.Part, f *faults.Part, c Clients) *Part {
 	return &Part{fleet: fl, launch: l, audit: a, faults: f, clients: c}
 }
 

@@ -272,9 +272,7 @@ func movingSlotsTitle() say.Text { return say.Text{En: "moving slots", Zh: "ËøÅÁ
 // awaitOwner waits until a node knows that owner has the slots. Slots that move atomically change hands together, so it checks the ends only.
 func (m *SlotMove) awaitOwner(ctx context.Context, at, owner *fleet.Node) error {
 	return m.await(ctx, func(ctx context.Context) ([]say.Text, error) {
-		at := m.part.clients.LoggedIn(at)
-		//lint:ignore SA1019 CLUSTER SHARDS can omit the slots of a shard with a failed master
-		ranges, err := at.Client().ClusterSlots(ctx).Result()
+		ranges, err := m.part.clients.LoggedIn(at).ClusterSlots(ctx)
 		for _, s := range []int{m.slots[0], m.slots[len(m.slots)-1]} {
 			if !slices.ContainsFunc(ranges, func(r redis.ClusterSlot) bool {
 				return r.Start <= s && s <= r.End && len(r.Nodes) > 0 && r.Nodes[0].ID == owner.ClusterID()
