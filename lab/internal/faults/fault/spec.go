@@ -43,7 +43,7 @@ type Example struct {
 	Setup    string // the lines before it
 	Args     string // the words after the command's name, beginning with node-1 if it takes any node
 
-	// A fault has one of these two. Probe is a Redis command to which node-1 then gives another reply, such as
+	// A fault has either or both. Probe is a Redis command to which node-1 then gives another reply, such as
 	// "CONFIG GET maxmemory". Changes names something else that observeLab looks at, in the tests of package moments.
 	Probe, Changes string
 
