@@ -232,13 +232,17 @@ func (o Options) explainError(ctx context.Context, err error) error {
 	case errors.Is(err, os.ErrDeadlineExceeded) || errors.Is(err, context.DeadlineExceeded):
 		return say.Errorf("no answer within %v (timeout)", "%v 内没有回应", o.Timeout)
 	case isNetwork && network.Op == "dial":
-		return say.Errorf("cannot connect: %w", "无法连接：%w", network.Err)
+		return cannotConnect(network.Err)
 	case errors.Is(err, resp.ErrProtocol) || errors.As(err, new(tls.RecordHeaderError)): // these quote what the other side sent
 		return say.Errorf("its answer is not that of Redis; %s", "它的回应不是 Redis 的协议；%s", hint)
 	case isNetwork || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF):
 		return say.Errorf("it closed the connection; %s", "它关闭了连接；%s", hint)
 	}
 	return err
+}
+
+func cannotConnect(err error) error {
+	return say.Errorf("cannot connect: %w", "无法连接：%w", err)
 }
 
 // printable removes what could control a terminal, except line feeds.

@@ -106,6 +106,16 @@ func (r *Reply) Node(addrs ...string) *Node {
 	return &n
 }
 
+// NoteLookup records the result of looking up the host name in the address that a cluster node announces. Of a
+// name that resolves, it keeps what a dial has shown.
+func (n *Node) NoteLookup(announced string, err error) {
+	if err != nil {
+		n.skipped = Missing{announced, cannotConnect(err)}
+	} else if errors.As(n.skipped.Err, new(*net.DNSError)) {
+		n.skipped = Missing{}
+	}
+}
+
 // Waiting returns for how long the node has owed the reply to a poll.
 func (p *Poller) Waiting() time.Duration {
 	if s := p.socket.Load(); s != nil {

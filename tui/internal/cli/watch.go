@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"fmt"
 	"io"
+	"net"
 	"os"
 	"slices"
 	"strings"
@@ -76,6 +77,7 @@ func watchCommand(root *settings) *cobra.Command {
 
 func watchOptions(args []string, f connectFlags) (watch.Options, error) {
 	o := watch.Options{Scan: watch.NewScanner().Scan, Checker: new(inproc.Backend)}
+	o.LookupHost = net.DefaultResolver.LookupHost
 	o.Connect.Login.Password = os.Getenv(collect.PasswordVariable)
 	targets, err := watch.ParseTargets(args, o.Connect)
 	if err != nil {

@@ -48,6 +48,7 @@ type node struct {
 	links
 	history
 	data           dataTrail
+	lookup         nameLookup
 	log            []string
 	hasLog         bool
 	triedPasswords []string

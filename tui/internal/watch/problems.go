@@ -34,7 +34,7 @@ func (g *group) evidence(now time.Time) collect.Result {
 		switch {
 		case n.answers():
 			others := slices.DeleteFunc(slices.Clone(n.namedAs), func(a string) bool { return a == n.addr })
-			r.Nodes = append(r.Nodes, n.reply.Node(append([]string{n.addr}, others...)...))
+			r.Nodes = append(r.Nodes, n.withLookup(n.reply.Node(append([]string{n.addr}, others...)...)))
 		case collect.NeedsLogin(n.err) || n.refuses() && len(n.namedAs) == 0 && !isWanted:
 			continue
 		default:

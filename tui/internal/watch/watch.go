@@ -37,6 +37,9 @@ type Options struct {
 	// With an error, it may still return those that it knows.
 	Containers func(context.Context) ([]Container, error)
 
+	// LookupHost resolves a host name as the user's clients do. It may be nil.
+	LookupHost func(ctx context.Context, name string) ([]string, error)
+
 	Checker backend.ConfigChecker // for configuration files; may be nil
 
 	OmitsLessons bool // and milestones and suggestions, as suits production
@@ -175,6 +178,7 @@ func (w *Watcher) tick(now time.Time) {
 	hasCluster := slices.ContainsFunc(w.groups, func(g *group) bool { return g.kind == Cluster && slotsServed(g).seen.En != "" })
 	for _, g := range w.groups {
 		g.update(now, &w.events)
+		w.lookUpNames(g, now)
 		w.judge(g, now)
 		if !w.options.OmitsLessons {
 			w.verify(g, now)

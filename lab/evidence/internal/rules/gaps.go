@@ -114,9 +114,10 @@ var gapRules = []rule{{
 	},
 	advice: advice{text: say.Text{
 		En: "Run your clients in the nodes' network. Or have each node announce an address that works both here and " +
-			"there, with `cluster-announce-ip`, or `replica-announce-ip` and `sentinel announce-ip`, and their ports.",
+			"there, with `cluster-announce-ip`, or `replica-announce-ip` and `sentinel announce-ip`, and their ports. " +
+			"A host name must resolve here too.",
 		Zh: "请在节点所在的网络中运行客户端。或者用 `cluster-announce-ip`，或 `replica-announce-ip` 和 `sentinel announce-ip`，" +
-			"以及对应的端口配置，让每个节点公布一个两边都能连上的地址。",
+			"以及对应的端口配置，让每个节点公布一个两边都能连上的地址。主机名在本机也必须能解析。",
 	}},
 }, {
 	kind: kinds.NotCollected, standing: question, tense: Now,

@@ -442,6 +442,9 @@ func unfollowedRedirect(st *state.State, n *state.Node) (match, bool) {
 	if !st.IsPractice || s.Source == nil || s.ErrorCount("MOVED") == 0 {
 		return match{}, false
 	}
+	if len(unreachableRedirects(st)) > 0 { // the client may have tried
+		return match{}, false
+	}
 	mayHaveServed := func(o *state.Node) bool {
 		s := o.Reply()
 		return o != n && (s.Source == nil || o.Keys() > 0 || s.Writes()+s.Get("keyspace_hits")+s.Get("keyspace_misses") > 0)
