@@ -2,6 +2,7 @@ package lab
 
 import (
 	"context"
+	"slices"
 
 	"redislab/lab/view"
 )
@@ -42,8 +43,9 @@ func (l *Lab) WhyNoElection(master string) map[string][]Reason {
 // The kinds of events that a test adds itself. Package [view] has all kinds, and lists their fields.
 const EventFault, EventTestStep = view.EventFault, view.EventTestStep
 
-// Events returns the latest ten thousand events, oldest first. They are for reading only.
-func (l *Lab) Events() []Event { return l.parts.Fleet.Events() }
+// Events returns the latest ten thousand events, oldest first. You may sort or filter the slice, but not change an
+// event's Fields.
+func (l *Lab) Events() []Event { return slices.Clone(l.parts.Fleet.Events()) }
 
 // Note adds an event to the stream, such as what a lesson did or saw. node may be "".
 func (l *Lab) Note(node, kind, text string, fields map[string]string) {

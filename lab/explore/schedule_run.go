@@ -133,7 +133,9 @@ func (r *Run) end(failure string) Outcome {
 	if r.isRealTime {
 		delay = r.realTime.stop()
 	}
-	events := slices.DeleteFunc(slices.Clone(r.lab.Events()), func(e view.Event) bool { return e.At.Sub(r.labStartedAt) < r.programStart })
+	events := slices.DeleteFunc(r.lab.Events(), func(e view.Event) bool {
+		return e.At.Sub(r.labStartedAt) < r.programStart
+	})
 	lasted := r.elapsed()
 	var lastView view.View
 	if r.job.Scenario != "" && slices.ContainsFunc(r.settings.Topology.Nodes, func(n backend.NodeSpec) bool { return n.Sentinel }) {

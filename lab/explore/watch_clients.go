@@ -78,9 +78,10 @@ const stateInterval = 500 * time.Millisecond // on the lab's clock
 // followRedis records the states of Redis until ctx ends. It looks only for a while after each event, since looks are what makes a
 // simulation slow.
 func (w *clientWatch) followRedis(ctx context.Context, l *lab.Lab) {
-	for events, quiet := 0, 0; l.Clock().Sleep(ctx, stateInterval) == nil; quiet++ {
-		if n := len(l.Events()); n != events {
-			events, quiet = n, 0
+	var seen uint64
+	for quiet := 0; l.Clock().Sleep(ctx, stateInterval) == nil; quiet++ {
+		if last := l.Parts().Fleet.Stream.LastSeq(); last != seen {
+			seen, quiet = last, 0
 		}
 		if quiet < 4 || quiet%32 == 0 {
 			w.traffic.NoteState(stateOf(ctx, l))

@@ -275,3 +275,15 @@ func TestDefaultPoolInSeveralBubbles(t *testing.T) {
 	l := inproc.Run(t, lab.Single()) // and in real time after that
 	work(t, l)
 }
+
+func TestFilteringEventsLeavesTheLabsHistory(t *testing.T) {
+	l := lab.Run(t, lab.Single(), inproc.New())
+	l.Note("", "test.first", "", nil)
+	l.Note("", "test.second", "", nil)
+	isFirst := func(e lab.Event) bool { return e.Kind == "test.first" }
+
+	filtered := slices.DeleteFunc(l.Events(), isFirst)
+
+	testkit.Equal(t, "the filtered events have the first note", slices.ContainsFunc(filtered, isFirst), false)
+	testkit.Equal(t, "the lab has the first note", slices.ContainsFunc(l.Events(), isFirst), true)
+}

@@ -157,8 +157,8 @@ func (s *Session) Dial(ctx context.Context, addr string) (net.Conn, error) {
 // TakenPorts lists the lesson's ports that other programs use.
 func (s *Session) TakenPorts() []int { return s.BusyPorts }
 
-// Events lists the events so far.
-func (s *Session) Events() []view.Event { return s.Lab().Events() }
+// Events lists the events so far, for reading only.
+func (s *Session) Events() []view.Event { return s.Lab().Parts().Fleet.Events() }
 
 // Subscribe returns a channel of new events and a function that ends the subscription.
 func (s *Session) Subscribe() (<-chan view.Event, func()) { return s.Lab().Parts().Fleet.Subscribe() }
