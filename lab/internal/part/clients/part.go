@@ -57,7 +57,7 @@ func New(fl *fleet.Fleet, a *audit.Part, f *faults.Part) *Part {
 // Ledger returns the lab's account of stamped writes.
 func (p *Part) Ledger() *Ledger { return p.ledger.Load() }
 
-// History returns that of the ledger.
+// History returns the ledger's history of operations.
 func (p *Part) History() *history.History { return p.Ledger().History() }
 
 // BeginClose makes the part refuse new loads.

@@ -15,7 +15,7 @@ import (
 
 func repair() Fault {
 	return Fault{
-		Name: "repair", Args: "NODE", Help: text("revive it; end memory and disk faults", "恢复节点，解除内存和磁盘故障"),
+		Name: "repair", Args: "NODE", Help: text("revive it; mend its memory, disk, DNS", "恢复节点及其内存、磁盘和 DNS"),
 		onNode: (*Part).Repair, Method: "Repair(ctx)", Meets: faultlog.Faults, Harmless: true,
 		Example: fault.Example{
 			Setup: "fill-memory node-1", Args: "node-1", Changes: "write", Miss: "fill-memory node-1; repair node-2",
