@@ -51,15 +51,16 @@ func (m *menusModel) deploymentFaults() (items []faultMenuItem) {
 // moreFaultsItem returns the line of the faults menu that leads to more faults.
 func (m *menusModel) moreFaultsItem(more []faultMenuItem) faultMenuItem {
 	const maxNoteWidth = 34 // as wide as the notes above it
-	var labels []string
+	var labels []say.Text
 	for _, f := range more {
 		if !f.Menu.FollowsOther {
-			labels = append(labels, f.label)
+			labels = append(labels, f.Menu.Label)
 		}
 	}
 	item := faultMenuItem{label: i18n.FaultMore.In(m.common.Lang)}
 	item.askMore = func(string) tea.Cmd { return m.openFaults(more) }
-	item.Menu.Key, item.Menu.Note = "m", say.Textf("%s", "%s", widget.Truncate(strings.Join(labels, ", "), maxNoteWidth))
+	note := widget.Truncate(say.Join(labels, ", ", "、").In(m.common.Lang), maxNoteWidth)
+	item.Menu.Key, item.Menu.Note = "m", say.Textf("%s", "%s", note)
 	return item
 }
 

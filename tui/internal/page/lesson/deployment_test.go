@@ -173,3 +173,8 @@ func TestLargeClusterFitsThePage(t *testing.T) {
 		t.Errorf("last call = %q, want a cut between two zones", calls[len(calls)-1])
 	}
 }
+
+func TestChineseMenuListsMoreFaultsWithItsOwnComma(t *testing.T) {
+	d := newDeploymentDriver(t, kit.Zh, "sentinel", healthyView())
+	d.press("/f").wantText("IP、")
+}
