@@ -2,6 +2,7 @@ package faults
 
 import (
 	"slices"
+	"sync"
 
 	"redislab/lab/backend"
 	"redislab/lab/internal/faults/balancer"
@@ -29,9 +30,13 @@ func All() []Fault {
 	return slices.Concat(Processes(), Storage(), Network(), []Fault{DataSet(), Advance()})
 }
 
+// sharedTable is the table of all labs. Records keep nothing themselves, and making them takes a tenth of a single
+// node's start.
+var sharedTable = sync.OnceValue(All)
+
 // New returns the part for a fleet. loadKeys returns the keys that the lab's own loads check.
 func New(fl *fleet.Fleet, a *audit.Part, loadKeys func() []string) *Part {
-	p := &Part{fleet: fl, audit: a, table: All(), loadKeys: loadKeys}
+	p := &Part{fleet: fl, audit: a, table: sharedTable(), loadKeys: loadKeys}
 	p.Endpoint = balancer.NewEndpoint(endpointHost{p}, fl.Life, fl.Publish)
 	return p
 }
@@ -47,7 +52,7 @@ func (p *Part) AddToLaunch(n *fleet.Node, spec *backend.LaunchSpec) {
 
 // Check returns an error if no lab can begin with states that were read from outside.
 func (s Saved) Check() error {
-	for _, st := range statesOf(All()) {
+	for _, st := range statesOf(sharedTable()) {
 		if err := st.check(s[st.key]); err != nil {
 			return err
 		}
