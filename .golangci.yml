@@ -1,5 +1,5 @@
-# make check applies these linters to the code that is newer than this file's last change. Older code keeps its form,
-# also if a script has only moved it or renamed what it uses.
+# make check applies go vet and staticcheck to all code, and the other linters to the code that is newer than this
+# file's last change. Older code keeps its form, also if a script has only moved it or renamed what it uses.
 version: "2"
 run:
   allow-parallel-runners: true
@@ -19,6 +19,9 @@ linters:
       # These tests discard errors on purpose, to see what the lab does about that.
       - path: ^(lab/inproc/(strict|loan|ignored_errors)|docker/same_verdicts)_test\.go$
         linters: [errcheck]
+      # Learners have this file in a released edition, so it can't get a nolint comment.
+      - path: ^exercises/practice/shop/26_move_slot_test\.go$
+        text: SA1019
       # These files are frozen copies of a released manual's examples.
       - path: ^\.ci/promise/(fragments|guide|linked_files|shared_lab|simulated)_test\.go$
         linters: [errcheck, lll]
