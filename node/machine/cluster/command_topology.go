@@ -62,18 +62,16 @@ func (m *Machine) Info() string {
 	var b strings.Builder
 	line := func(name string, value any) { fmt.Fprintf(&b, "%s:%v\r\n", name, value) }
 	var assigned, ok, pfail, fail int
-	for s := range slot.Count {
-		switch n := m.slots.owners.of(s); {
-		case n == nil:
-			continue
+	for _, n := range m.nodes {
+		switch {
 		case n.hasFlag(bus.Failed):
-			fail++
+			fail += n.slotCount
 		case n.hasFlag(bus.PFail):
-			pfail++
+			pfail += n.slotCount
 		default:
-			ok++
+			ok += n.slotCount
 		}
-		assigned++
+		assigned += n.slotCount
 	}
 	epoch := cmp.Or(m.me.master, m.me).configEpoch
 	line("cluster_state", &m.health)

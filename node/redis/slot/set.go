@@ -64,14 +64,16 @@ func (s *Set) Ranges() []Range {
 
 // next returns the first slot from i on that is in the set or, if in is false, not in the set. It returns Count if there is none.
 func (s *Set) next(i int, in bool) int {
-	for ; i < Count; i = (i/64 + 1) * 64 {
-		word := binary.LittleEndian.Uint64(s[i/64*8:])
-		if !in {
-			word = ^word
+	var flip uint64
+	if !in {
+		flip = ^flip
+	}
+	fromI := ^uint64(0) << (i % 64)
+	for at := i / 64 * 8; at+8 <= len(s); at += 8 {
+		if word := (binary.LittleEndian.Uint64(s[at:]) ^ flip) & fromI; word != 0 {
+			return at*8 + bits.TrailingZeros64(word)
 		}
-		if word = word >> (i % 64); word != 0 {
-			return i + bits.TrailingZeros64(word)
-		}
+		fromI = ^uint64(0)
 	}
 	return Count
 }

@@ -92,28 +92,27 @@ func (r *Reporter) CmdInfo(ctx *command.Ctx) {
 
 // Text returns the sections asked for by name; "default", "all" and "everything" are groups.
 func (r *Reporter) Text(words [][]byte) string {
-	want := map[string]bool{}
 	all, usual := false, len(words) == 0
 	for _, w := range words {
-		switch word := strings.ToLower(string(w)); word {
+		switch strings.ToLower(string(w)) {
 		case "all", "everything":
 			all = true
 		case "default":
 			usual = true
-		default:
-			want[word] = true
 		}
 	}
 	var t core.InfoText
 	if usual || all {
 		t.Grow(6 << 10)
+	} else {
+		t.Grow(1 << 10)
 	}
 	if r.infoSectionCache == nil {
 		r.infoSectionCache = r.infoSections()
 	}
 	for _, s := range r.infoSectionCache {
-		key := strings.ToLower(s.name)
-		listed := want[key] || usual && s.inDefault || all && !s.onlyByName
+		isNamed := slices.ContainsFunc(words, func(w []byte) bool { return core.ArgEqualsFold(w, s.name) })
+		listed := isNamed || usual && s.inDefault || all && !s.onlyByName
 		if !listed {
 			continue
 		}
