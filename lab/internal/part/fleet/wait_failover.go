@@ -18,8 +18,9 @@ func (fl *Fleet) WaitFailover(ctx context.Context, name, before string) (*Node, 
 		before = old.Addr()
 	}
 	var id string
-	err := fl.Life.WaitUntilMet(ctx, say.Textf("no failover of %s", "%s 没有发生故障转移", name), func() (why []say.Text) {
-		id, why = view.NewMaster(fl.FreshView(), name, before)
+	title := say.Textf("no failover of %s", "%s 没有发生故障转移", name)
+	err := fl.waitForNewRoles(ctx, title, func(v view.View) (why []say.Text) {
+		id, why = view.NewMaster(v, name, before)
 		return why
 	})
 	return fl.Node(id), err
@@ -34,8 +35,8 @@ func (fl *Fleet) WaitAnyFailover(ctx context.Context, timeout time.Duration) (id
 	}
 	ctx, cancel := fl.Life.WithClockTimeout(ctx, timeout)
 	defer cancel()
-	err = fl.Life.WaitUntilMet(ctx, say.Textf("no failover", "没有发生故障转移"), func() (why []say.Text) {
-		id, why = view.Successor(fl.FreshView(), before)
+	err = fl.waitForNewRoles(ctx, say.Textf("no failover", "没有发生故障转移"), func(v view.View) (why []say.Text) {
+		id, why = view.Successor(v, before)
 		return why
 	})
 	return id, fl.NoteMastersUnless(err)
@@ -55,8 +56,8 @@ func (fl *Fleet) WaitMasterOf(ctx context.Context, key string, before *Node) (*N
 		return nil, poll.ErrNoCluster
 	}
 	var now *Node
-	err := fl.Life.WaitUntilMet(ctx, say.Textf("no new master of %q", "%q 还没有新的主节点", key), func() []say.Text {
-		v := fl.FreshView()
+	title := say.Textf("no new master of %q", "%q 还没有新的主节点", key)
+	err := fl.waitForNewRoles(ctx, title, func(v view.View) []say.Text {
 		n, err := fl.SlotOwnerInView(v, view.SlotOf(key))
 		switch {
 		case err != nil:
@@ -71,4 +72,25 @@ func (fl *Fleet) WaitMasterOf(ctx context.Context, key string, before *Node) (*N
 		return view.UnawareOfOwner(v, view.SlotOf(key), n.ID())
 	})
 	return now, err
+}
+
+// maxQuietTime is how long a wait in simulated time trusts that nothing has changed, if no event says so.
+const maxQuietTime = time.Second
+
+// waitForNewRoles waits until check finds nothing missing in a fresh view. Each step of a failover is an event, so in
+// simulated time the nodes are asked again only after an event, or after maxQuietTime. Real servers report events late.
+func (fl *Fleet) waitForNewRoles(ctx context.Context, title say.Text, check func(view.View) []say.Text) error {
+	var missing []say.Text
+	var askedAt time.Time
+	var seq uint64
+	deadline, hasDeadline := ctx.Deadline()
+	return fl.Life.WaitUntilMet(ctx, title, func() []say.Text {
+		isQuiet := fl.Stream.LastSeq() == seq && time.Since(askedAt) < maxQuietTime
+		endsSoon := hasDeadline && time.Until(deadline) < maxQuietTime // the error needs the latest reasons
+		if !fl.Capabilities().SimulatedTime || !isQuiet || endsSoon {
+			seq, askedAt = fl.Stream.LastSeq(), time.Now()
+			missing = check(fl.FreshView())
+		}
+		return missing
+	})
 }
