@@ -20,7 +20,7 @@ func newClusterClaims() []claim {
 		{
 			step: "start", teaches: "each node writes its own nodes.conf",
 			bug:  "nodes.conf is never written",
-			file: "internal/part/clusterio/nodes_conf.go", right: "if !out.Sync {", extra: "return nil",
+			file: "internal/part/clusterio/nodesconf/nodesconf.go", right: "if !out.Sync {", extra: "return nil",
 			check: "its own nodes.conf",
 		},
 		{

@@ -16,7 +16,7 @@ func TestEveryCodeIsWhereItsPathSays(t *testing.T) {
 	root := os.DirFS("../../../..")
 	for code, declaration := range map[Code]string{
 		Sweep: "type Case struct", SweepCase: "type Case struct", Search: "func leakedGoroutines(",
-		InProcess: "func Simulate(", Network: "type Fabric struct", NodeParts: "type clusterFile struct",
+		InProcess: "func Simulate(", Network: "type Fabric struct", NodeParts: "type Shell struct",
 		PracticeShop: "func labEnv(", frontDoor: "type Lab struct", machinery: "type Orchestrator struct",
 		parts: "type Fleet struct", language: "type Scenario struct",
 	} {

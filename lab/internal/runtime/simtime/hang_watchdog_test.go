@@ -158,7 +158,7 @@ func TestStdlibIsKnownWithTrimmedPaths(t *testing.T) {
 }
 
 func TestSlowDiskOfANodeIsNotAHang(t *testing.T) {
-	const nodeCall, userCall = "redislab/node/internal/part/clusterio.(*clusterFile).overwrite", "shop.readPipe"
+	const nodeCall, userCall = "redislab/node/internal/part/clusterio/nodesconf.(*File).overwrite", "shop.readPipe"
 	for _, c := range []struct {
 		state, caller string
 		want          bool

@@ -210,7 +210,7 @@ func useTmpfs(setenv func(name, value string)) {
 
 // seedGlobalRand seeds the source from which go-redis draws its pauses between retries and its choice of nodes.
 func seedGlobalRand(seed int64) {
-	//lint:ignore SA1019 go-redis can't be given a source of its own
+	//nolint:staticcheck // go-redis can't be given a source of its own
 	rand.Seed(seed)
 }
 

@@ -93,7 +93,7 @@ func (reg *Registry) Init() {
 
 // Configure applies the directives. counted is what LimitsClientMemory returned before they changed.
 func (reg *Registry) Configure(counted bool) {
-	reg.setMaxClientMemory(maxmemoryClientsBytes(reg.Directives.Int("maxmemory-clients"), reg.Settings.Maxmemory), counted)
+	reg.setMaxClientMemory(MaxmemoryClientsBytes(reg.Directives.Int("maxmemory-clients"), reg.Settings.Maxmemory), counted)
 	reg.acl.log.Max = reg.Directives.Int("acllog-max-len")
 	reg.acl.users.AllChannels = reg.Directives.String("acl-pubsub-default") == "allchannels"
 }

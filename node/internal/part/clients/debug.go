@@ -20,7 +20,7 @@ func (reg *Registry) DebugClientEviction(ctx *command.Ctx) {
 	}
 	for _, c := range reg.clients {
 		if size := c.countedMemory(); size > 0 && !c.HasFlag(flagNoEvict) {
-			b := &buckets[memoryBucketOf(size)-1]
+			b := &buckets[MemoryBucketOf(size)-1]
 			b.bytes += size
 			b.clients++
 		}

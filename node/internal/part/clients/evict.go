@@ -12,8 +12,9 @@ import (
 // minMaxmemoryClients is the lowest limit that the node applies. A limit that was set too low could lock everybody out.
 const minMaxmemoryClients = 128 << 10
 
-// maxmemoryClientsBytes returns maxmemory-clients in bytes, 0 for no limit. A negative setting is a percentage of maxmemory.
-func maxmemoryClientsBytes(setting, maxmemory int64) int64 {
+// MaxmemoryClientsBytes returns maxmemory-clients in bytes, 0 for no limit. A negative setting is a percentage of
+// maxmemory.
+func MaxmemoryClientsBytes(setting, maxmemory int64) int64 {
 	switch {
 	case setting > 0:
 		return max(setting, minMaxmemoryClients)
@@ -36,7 +37,8 @@ const firstBucketMaxBytes = 32 << 10
 // lastBucketIndex is the bucket for clients of 4 GB and more.
 const lastBucketIndex = 19
 
-func memoryBucketOf(size int64) int {
+// MemoryBucketOf returns the bucket, from 1 on, of a client that takes size bytes.
+func MemoryBucketOf(size int64) int {
 	return min(1+bits.Len64(uint64(size/firstBucketMaxBytes)), lastBucketIndex)
 }
 
@@ -97,7 +99,7 @@ func (c *Client) RecountMemory() {
 	reg.clientMemory += share.bytes - was
 	if c.HasFlag(flagNoEvict) || share.bytes == 0 {
 		share.bucket = 0
-	} else if bucket := memoryBucketOf(share.bytes); bucket != share.bucket {
+	} else if bucket := MemoryBucketOf(share.bytes); bucket != share.bucket {
 		reg.memoryBucketMoves++
 		share.bucket, share.moveNumber = bucket, reg.memoryBucketMoves
 	}

@@ -1,18 +1,17 @@
-package clients
+package clients_test
 
 import (
 	"strconv"
 	"testing"
 
-	"redislab/node/engine/acl"
 	"redislab/node/engine/config"
-	"redislab/node/internal/part/core"
-	"redislab/node/io/transport"
+	"redislab/node/internal/part/clients"
 )
 
 func TestMemoryBuckets(t *testing.T) {
-	for size, want := range map[int64]int{0: 1, firstBucketMaxBytes - 1: 1, firstBucketMaxBytes: 2, 4<<30 - 1: 18, 4 << 30: 19, 1 << 40: 19} {
-		if got := memoryBucketOf(size); got != want {
+	buckets := map[int64]int{0: 1, 32<<10 - 1: 1, 32 << 10: 2, 4<<30 - 1: 18, 4 << 30: 19, 1 << 40: 19}
+	for size, want := range buckets {
+		if got := clients.MemoryBucketOf(size); got != want {
 			t.Errorf("%d bytes are in bucket %d, want %d", size, got, want)
 		}
 	}
@@ -37,10 +36,8 @@ func TestClientLimit(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			n := Registry{Needs: Needs{Env: &core.Env{Directives: set, Transport: &transport.Server{}}}}
-			n.acl.users, n.Settings.Maxmemory = &acl.Users{}, set.Int("maxmemory")
-			n.Configure(false)
-			if got := strconv.FormatInt(n.maxClientMemory, 10); got != c.want {
+			limit := clients.MaxmemoryClientsBytes(set.Int("maxmemory-clients"), set.Int("maxmemory"))
+			if got := strconv.FormatInt(limit, 10); got != c.want {
 				t.Errorf("%s of %s: %s bytes, want %s", c.maxmemoryClients, c.maxmemory, got, c.want)
 			}
 		})

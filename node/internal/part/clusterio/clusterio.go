@@ -15,6 +15,7 @@ import (
 	"redislab/node/engine/command"
 	"redislab/node/engine/store"
 	"redislab/node/internal/part/clients"
+	"redislab/node/internal/part/clusterio/nodesconf"
 	"redislab/node/internal/part/core"
 	"redislab/node/internal/part/propagation"
 	"redislab/node/internal/part/replication"
@@ -34,7 +35,7 @@ type Shell struct {
 	machine            *cluster.Machine
 	links              *link.Links[cluster.ConnID, *bus.Packet]
 	listeners          []net.Listener // listeners on the bus port
-	file               clusterFile
+	file               nodesconf.File
 	lastCommandID      uint64            // ID of the last Command
 	repliesByCommandID map[uint64][]byte // replies to Commands, until cmdCluster takes them
 	keyRefsScratch     []command.KeyRef  // reused for the keys of each command that is routed
@@ -78,8 +79,8 @@ func (sh *Shell) Open() error {
 	}
 	name := sh.Directives.String("cluster-config-file")
 	sh.repliesByCommandID, sh.dropPacketType, sh.execSlot = map[uint64][]byte{}, -1, noSlot
-	sh.file = clusterFile{path: sh.FilePath(name), name: name, noSync: sh.Config.NoSync}
-	state, err := sh.file.open(sh.Version, sh.Config.Image)
+	sh.file = nodesconf.At(sh.FilePath(name), name, sh.Config.NoSync)
+	state, err := sh.file.Open(sh.Version, sh.Config.Image)
 	if err != nil {
 		return err
 	}
@@ -144,7 +145,7 @@ func (sh *Shell) runClusterOutputs() {
 func (sh *Shell) runClusterOutput(out cluster.Output) {
 	switch out := out.(type) {
 	case cluster.Save:
-		if err := sh.file.save(out); err != nil {
+		if err := sh.file.Save(out); err != nil {
 			sh.Warnf("%v", err)
 			if sh.Directives.String("cluster-config-save-behavior") == "sync" {
 				sh.Host.End(errClusterSave)
@@ -249,3 +250,9 @@ func (sh *Shell) OwnsSlots() bool {
 	me, _ := sh.Member(sh.machine.MyID())
 	return me.Slots != slot.Set{}
 }
+
+// errClusterSave ends a node that cannot write its nodes.conf: it could not keep its promises to other nodes.
+var errClusterSave = errors.New("Fatal: can't update cluster config file.")
+
+// CloseNodesConf releases the lock on nodes.conf.
+func (sh *Shell) CloseNodesConf() { sh.file.Close() }

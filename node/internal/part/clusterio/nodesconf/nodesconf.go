@@ -1,4 +1,5 @@
-package clusterio
+// Package nodesconf locks, reads and writes the file in which a cluster node keeps its state.
+package nodesconf
 
 import (
 	"bytes"
@@ -16,37 +17,37 @@ import (
 	"redislab/node/redis/version"
 )
 
-// clusterFile is nodes.conf. The node keeps the file locked while it runs, so that no second node uses the same one.
-type clusterFile struct {
+// File is nodes.conf. The node keeps the file locked while it runs, so that no second node uses the same one.
+type File struct {
 	name, path string // the value of the directive, and the path of the file
-	noSync     bool   // the file need not survive a power failure
+	noSync     bool
 	lockedFile *os.File
 	size       int
 }
 
-// errClusterSave ends a node that cannot write its nodes.conf: it could not keep the promises that it has given to other nodes.
-var errClusterSave = errors.New("Fatal: can't update cluster config file.")
+// At returns the file at path, which errors call name. With noSync, it need not survive a power failure.
+func At(path, name string, noSync bool) File { return File{path: path, name: name, noSync: noSync} }
 
-var errClusterLocked = errors.New("another node has locked the cluster config file")
+var errLocked = errors.New("another node has locked the cluster config file")
 
 // lock opens and locks the file, or creates it if there is none.
-func (f *clusterFile) lock() error {
+func (f *File) lock() error {
 	file, err := os.OpenFile(f.path, os.O_RDWR|os.O_CREATE, 0o644)
 	if err != nil {
 		return fmt.Errorf("Can't open %s in order to acquire a lock: %w", f.name, syserr.Plain(err))
 	}
 	if process.Lock(file) != nil {
 		file.Close()
-		return errClusterLocked
+		return errLocked
 	}
 	f.lockedFile = file
 	return nil
 }
 
-// open locks and reads the file, or creates it if there is none. A file that cannot be used stays as it is. The
+// Open locks and reads the file, or creates it if there is none. A file that cannot be used stays as it is. The
 // errors have Redis's words. If there is an image, its state counts instead of the file's.
-func (f *clusterFile) open(v version.Version, image *option.Image) (state cluster.State, err error) {
-	if err = f.lock(); errors.Is(err, errClusterLocked) {
+func (f *File) Open(v version.Version, image *option.Image) (state cluster.State, err error) {
+	if err = f.lock(); errors.Is(err, errLocked) {
 		kind := "Redis Cluster"
 		if v.IsValkey() {
 			kind = "Cluster"
@@ -66,14 +67,15 @@ func (f *clusterFile) open(v version.Version, image *option.Image) (state cluste
 		state, err = cluster.LoadAs(v, text)
 	}
 	if err != nil {
-		f.close()
+		f.Close()
 	}
 	return state, err
 }
 
-// save writes the file. With out.Sync, the text must survive a power failure, so it goes into a new file that replaces the old one.
-// Otherwise save overwrites the old file, as Redis does: slots are moved by the thousand, and a new file takes much longer.
-func (f *clusterFile) save(out cluster.Save) error {
+// Save writes the file. With out.Sync, the text must survive a power failure, so it goes into a new file that replaces
+// the old one. Otherwise Save overwrites the old file, as Redis does: slots are moved by the thousand, and a new file
+// takes much longer.
+func (f *File) Save(out cluster.Save) error {
 	if !out.Sync {
 		return f.overwrite(out.Text)
 	}
@@ -90,14 +92,14 @@ func (f *clusterFile) save(out cluster.Save) error {
 	if files.Strict() {
 		return f.lock()
 	}
-	f.close()
+	f.Close()
 	f.lockedFile = file.File
 	return nil
 }
 
 // overwrite replaces the old text in a single write. If the lengths differ, the file has empty lines at its end for a moment. A longer
 // text takes its space before the write, so that a full disk damages nothing; after a shorter text the rest is cut off.
-func (f *clusterFile) overwrite(text []byte) error {
+func (f *File) overwrite(text []byte) error {
 	emptyLines := func(count int) []byte { return bytes.Repeat([]byte{'\n'}, max(count, 0)) }
 	if more := emptyLines(len(text) - f.size); len(more) > 0 {
 		if _, err := f.lockedFile.WriteAt(more, int64(f.size)); err != nil {
@@ -118,7 +120,7 @@ func (f *clusterFile) overwrite(text []byte) error {
 
 // replace writes the new file and puts it in the place of the old one. It locks the new file before that, so that
 // no other node can take it. Where open files can't be renamed, it closes both, and the caller must lock the file again.
-func (f *clusterFile) replace(file *files.Replacement, text []byte) error {
+func (f *File) replace(file *files.Replacement, text []byte) error {
 	if err := process.Lock(file.File); err != nil {
 		return fmt.Errorf("preparing the new cluster config file: %w", err)
 	}
@@ -131,7 +133,7 @@ func (f *clusterFile) replace(file *files.Replacement, text []byte) error {
 	if files.Strict() {
 		process.Unlock(file.File)
 		file.Close()
-		f.close()
+		f.Close()
 	}
 	if err := file.Rename(); err != nil {
 		return fmt.Errorf("Could not rename tmp cluster config file: %w", syserr.Plain(err))
@@ -142,14 +144,11 @@ func (f *clusterFile) replace(file *files.Replacement, text []byte) error {
 	return nil
 }
 
-// close releases the lock.
-func (f *clusterFile) close() {
+// Close releases the lock.
+func (f *File) Close() {
 	if f.lockedFile != nil {
 		process.Unlock(f.lockedFile)
 		f.lockedFile.Close()
 		f.lockedFile = nil
 	}
 }
-
-// CloseNodesConf releases the lock on nodes.conf.
-func (sh *Shell) CloseNodesConf() { sh.file.close() }
