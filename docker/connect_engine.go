@@ -101,7 +101,7 @@ const (
 
 // reaperImage returns the name of the reaper's image, which testcontainers-go chooses.
 func reaperImage() string {
-	return testcontainers.ReaperDefaultImage //lint:ignore SA1019 there is no other way to know it
+	return testcontainers.ReaperDefaultImage //nolint:staticcheck // there is no other way to know it
 }
 
 // configureReaper turns the reaper off if its image is missing and the user has not chosen. The reaper removes what a killed program has left, but

@@ -107,7 +107,7 @@ func readWithAndWithoutReplicas(ctx context.Context, r *kit.Run) error {
 func awaitReplicaListed(ctx context.Context, r *kit.Run) error {
 	return r.Until(ctx, expect.GossipWithin, r.Say("waiting until CLUSTER SLOTS lists the replica", "等待 CLUSTER SLOTS 列出从节点"), func(ctx context.Context) error {
 		for _, n := range r.Lab.Nodes() {
-			//lint:ignore SA1019 clients use this command, and the lesson is about it
+			//nolint:staticcheck // clients use this command, and the lesson is about it
 			slots, err := n.Client().ClusterSlots(ctx).Result()
 			if err == nil && (len(slots) != 1 || len(slots[0].Nodes) != 2) {
 				err = r.Errorf("%s lists %v", "%s 列出的是 %v", n.ID(), slots)

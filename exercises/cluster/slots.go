@@ -99,7 +99,7 @@ func slotCounts(ctx context.Context, r *kit.Run, node string) (map[string]int, s
 	if err != nil {
 		return nil, "", err
 	}
-	//lint:ignore SA1019 clients use this command, and the lesson is about it
+	//nolint:staticcheck // clients use this command, and the lesson is about it
 	slots, err := n.Client().ClusterSlots(ctx).Result()
 	count := map[string]int{}
 	var all []string

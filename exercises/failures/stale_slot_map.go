@@ -60,7 +60,7 @@ func slotOwnerSeenBy(ctx context.Context, r *kit.Run, observer string) (string, 
 	if err != nil {
 		return "", err
 	}
-	//lint:ignore SA1019 clients use this command, and the lesson is about it
+	//nolint:staticcheck // clients use this command, and the lesson is about it
 	rows, err := n.Client().ClusterSlots(ctx).Result()
 	if err != nil {
 		return "", err

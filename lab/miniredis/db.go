@@ -19,7 +19,7 @@ import (
 var (
 	ErrKeyNotFound           = errors.New(command.ErrNoKey)
 	ErrWrongType             = errors.New(command.ErrWrongType)
-	ErrNotValidHllValue      = errors.New("WRONGTYPE Key is not a valid HyperLogLog string value.") //lint:ignore ST1005 Redis's text
+	ErrNotValidHllValue      = errors.New("WRONGTYPE Key is not a valid HyperLogLog string value.")
 	ErrIntValueError         = errors.New(command.ErrNotInteger)
 	ErrIntValueOverflowError = errors.New(command.ErrOverflow)
 	ErrFloatValueError       = errors.New(command.ErrNotFloat)

@@ -22,7 +22,7 @@ func CiteSlotOwner(ctx context.Context, r *kit.Run, slot int, owner string) {
 			continue
 		}
 		// After an error, the next node is asked.
-		//lint:ignore SA1019 cluster clients use this command
+		//nolint:staticcheck // cluster clients use this command
 		ranges, _ := n.Client().ClusterSlots(ctx).Result() //nolint:staticcheck
 		for _, s := range ranges {
 			hasSlot := s.Start <= slot && slot <= s.End && len(s.Nodes) > 0

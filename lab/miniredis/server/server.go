@@ -128,7 +128,7 @@ func (s *Server) intercept(peer *Peer, argv [][]byte, known bool) func(proto int
 	return func(proto int, clientName string) bool {
 		for _, gate := range s.gates {
 			gate.Lock()
-			//lint:ignore SA2001 it only waits for the gate
+			//nolint:staticcheck // it only waits for the gate
 			gate.Unlock()
 		}
 		peer.mu.Lock()

@@ -212,7 +212,7 @@ func privateKey(block *pem.Block, pass string) (crypto.PrivateKey, error) {
 			return nil, errKeyNeedsPassword
 		}
 		var err error
-		//lint:ignore SA1019 the form is old, and Redis reads it
+		//nolint:staticcheck // the form is old, and Redis reads it
 		if code, err = x509.DecryptPEMBlock(block, []byte(pass)); err != nil {
 			return nil, errWrongKeyPassword
 		}

@@ -7,8 +7,6 @@ import (
 )
 
 // The errors in rules, in Redis's words.
-//
-//lint:ignore ST1005 Redis's texts
 var (
 	ErrUnknown                 = errors.New("Unknown command or category name in ACL")
 	errSyntax                  = errors.New("Syntax error")

@@ -158,7 +158,6 @@ func (t *Table) Rename(from, to string) error {
 	from, to = strings.ToLower(from), strings.ToLower(to)
 	s := t.byName.find([]byte(from))
 	if s == nil {
-		//lint:ignore ST1005 Redis's text
 		return errors.New("No such command in rename-command")
 	}
 	next := newSpecIndex(len(t.specs))
@@ -168,7 +167,6 @@ func (t *Table) Rename(from, to string) error {
 		}
 	}
 	if to != "" && !next.add(to, s) {
-		//lint:ignore ST1005 Redis's text
 		return errors.New("Target command name already exists")
 	}
 	if to == "" {

@@ -7,14 +7,11 @@ import (
 
 // What can be wrong with the data, for errors.Is. The texts that Redis has are Redis's.
 var (
-	//lint:ignore ST1005 Redis's text
 	ErrSignature = errors.New("Wrong signature trying to load DB from file")
-	//lint:ignore ST1005 Redis's text
 	ErrVersion   = errors.New("Can't handle RDB format version")
 	ErrTruncated = errors.New("short read, the data ends too early")
-	//lint:ignore ST1005 Redis's text
-	ErrChecksum = errors.New("Wrong RDB checksum")
-	ErrCorrupt  = errors.New("corrupt data")
+	ErrChecksum  = errors.New("Wrong RDB checksum")
+	ErrCorrupt   = errors.New("corrupt data")
 	// ErrDump means that the last ten bytes of a DUMP payload are wrong.
 	ErrDump = errors.New("DUMP payload version or checksum are wrong")
 )

@@ -51,7 +51,7 @@ func WithRepeatableRouting(o *redis.ClusterOptions, nodes Servers) {
 	}
 	o.ClusterSlots = func(ctx context.Context) (slots []redis.ClusterSlot, err error) {
 		c, err := nodes.askInTurn(ctx, &turn, func(c *redis.Client) (err error) {
-			//lint:ignore SA1019 the option needs this command's reply
+			//nolint:staticcheck // the option needs this command's reply
 			if slots, err = c.ClusterSlots(ctx).Result(); err == nil && len(slots) == 0 {
 				return say.Errorf("the node knows no slots", "该节点不知道任何槽")
 			}

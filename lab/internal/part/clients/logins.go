@@ -32,8 +32,8 @@ func (n loggedInNode) Batch(ctx context.Context, commands [][]string) ([]redis.C
 }
 
 func (n loggedInNode) ClusterSlots(ctx context.Context) ([]redis.ClusterSlot, error) {
-	//lint:ignore SA1019 CLUSTER SHARDS can omit the slots of a shard with a failed master
-	return n.client().ClusterSlots(ctx).Result() //nolint:staticcheck // as above
+	//nolint:staticcheck // CLUSTER SHARDS can omit the slots of a shard with a failed master
+	return n.client().ClusterSlots(ctx).Result()
 }
 
 // Login is for clusteradmin.Admin.

@@ -167,7 +167,7 @@ func (p *Part) FailoverOptions(end, master string) *redis.FailoverOptions {
 
 // MasterAddr returns the address that the first sentinel to answer gives for the named master.
 func (p *Part) MasterAddr(ctx context.Context, name string) (string, error) {
-	var last error = say.Errorf("no sentinel of this lab lives", "实验环境中没有在线的哨兵")
+	last := say.Errorf("no sentinel of this lab lives", "实验环境中没有在线的哨兵")
 	for _, n := range p.fleet.Sentinels() {
 		if n.State() != view.StateUp {
 			continue
