@@ -5,11 +5,6 @@ FUZZTIME ?= 5s
 MUTANTS ?= 100000
 LIVES ?= 1h
 SEED ?= 1
-# ST1005 is about how Go words errors: ours are often Redis's own words.
-STATICCHECK = honnef.co/go/tools/cmd/staticcheck@v0.8.2 -checks inherit,-ST1005
-GOLANGCI = github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.16.0
-# golangci-lint reports only lines that have changed since its settings last changed.
-LINTED_SINCE = $(shell git log -1 --format=%H -- .golangci.yml 2>/dev/null)
 
 # The programs say their version: make build VERSION=v0.3.0. The commit is part of it.
 VERSION ?=
@@ -26,17 +21,21 @@ BASE ?=
 SYSTEMS ?= windows darwin
 
 # Nothing here needs C or debug information, and every target shares one build cache. Packages are compiled side by side, so each gets one
-# thread. Inlining takes a third of the compiler's time, so only the packages in HOT get it: they serve commands, simulate and draw.
+# thread. Inlining takes a third of the compiler's time, so of the modules on HOSTS, only the packages in HOT get it: they serve
+# commands, simulate and draw. The standard library gets it as the default, because Go doesn't apply the pattern std to a package that
+# only a test imports. With that pattern, many tests would compile the library and everything above it again.
 # Keep go-redis out: since 9.23, its generic fields make the compiler write 2,900 methods again for each package that sees a client.
-HOT = std golang.org/x/crypto/... github.com/yuin/gopher-lua/... github.com/zeebo/... github.com/charmbracelet/x/ansi/... \
+HOSTS = redislab github.com golang.org dario.cat go.opentelemetry.io go.uber.org go.yaml.in mvdan.cc honnef.co
+HOT = golang.org/x/crypto/... github.com/yuin/gopher-lua/... github.com/zeebo/... github.com/charmbracelet/x/ansi/... \
 	github.com/clipperhouse/... github.com/rivo/... github.com/mattn/go-runewidth redislab/node/... redislab/lab/... redislab/tui/internal/ui/widget
 # These are within HOT, but only direct or test the others.
 COLD = redislab/lab/twin/... redislab/lab/control/... redislab/lab/backend/conformance redislab/lab/internal/tests/... \
 	redislab/lab/proc redislab/node/internal/wiretest redislab/node/internal/nodetest redislab/node/engine/command/gen
 export CGO_ENABLED ?= 0
 ifeq ($(MAKELEVEL),0)
-export GOFLAGS := '-gcflags=all=-dwarf=false -c=1 -l' $(foreach p,$(HOT),'-gcflags=$p=-dwarf=false -c=1') \
-	$(foreach p,$(COLD),'-gcflags=$p=-dwarf=false -c=1 -l') $(shell $(GO) env GOFLAGS)
+inline = $(foreach p,$1,'-gcflags=$p=-dwarf=false -c=1')
+no-inline = $(foreach p,$1,'-gcflags=$p=-dwarf=false -c=1 -l')
+export GOFLAGS := $(call inline,all) $(call no-inline,$(HOSTS:=/...)) $(call inline,$(HOT)) $(call no-inline,$(COLD)) $(shell $(GO) env GOFLAGS)
 endif
 # The compiler and most tests are short-lived, and need not collect garbage often.
 FEWER_COLLECTIONS = GOGC=200
@@ -46,12 +45,13 @@ ONE_THREAD_EACH = -toolexec 'env GOMAXPROCS=1'
 KEEP_PAGES = GODEBUG=madvdontneed=0,$(GODEBUG)
 
 # Tests of several packages run side by side, since many of them wait for servers. The time limit is far above what all take on a
-# busy machine: it is there for a test that hangs. make check runs go vet.
+# busy machine: it is there for a test that hangs. make check vets the code.
 TESTLIMITS = -p 5 -timeout 40m -vet=off
 # The tests of make test seldom wait. On two cores, five packages at once only take turns, which costs a tenth more CPU time than three.
 FEWER_PACKAGES = $(if $(filter 1 2,$(shell getconf _NPROCESSORS_ONLN 2>/dev/null)),-p 3)
 TEST = $(FEWER_COLLECTIONS) $(GO) test $(ONE_THREAD_EACH) $(TESTLIMITS)
-GOTESTSUM = $(FEWER_COLLECTIONS) GO='$(GO)' .ci/gotestsum
+# $(call run-tests,PACKAGES) is like TEST, but shows its progress and counts the results.
+run-tests = $(FEWER_COLLECTIONS) GO='$(GO)' $(GO) run ./.ci/runtests $1 $(ONE_THREAD_EACH) $(TESTLIMITS)
 
 # Flags of go test, and of the program that `make lab` or `make bench` runs: make lab ARGS='--lang zh'
 TESTFLAGS ?=
@@ -59,7 +59,7 @@ ARGS ?=
 
 # Where Go code is, and its packages: ./... leaves out folders that begin with a dot.
 CODE = $(wildcard lab node exercises tui docker .ci)
-PACKAGES = ./... ./.ci ./.ci/dist ./.ci/promise ./.ci/repo ./.ci/testmodule
+PACKAGES = ./... ./.ci/dist ./.ci/longtests ./.ci/promise ./.ci/repo ./.ci/runtests ./.ci/testmodule
 
 # The packages that the test targets take instead of all: make test PKG=./node/redis/slot. Plain go test works too, but it lacks the flags above,
 # and so compiles everything again.
@@ -70,16 +70,14 @@ TESTED = $(or $(PKG),$(PACKAGES))
 # take a part of the lessons, in simulated time only.
 RACE_PACKAGES = ./exercises/... ./node/internal/wiretest ./node/io/host ./node/io/link ./node/io/transport ./node/engine/persist ./lab/... \
 	./tui/internal/lesson/session ./tui/internal/lesson/headless ./tui/internal/class/roster ./tui/internal/class/web ./tui/internal/lesson/savedtest ./tui/internal/lesson/assertions
-# The sample leaves out what only computes or plays more of the same on those nodes, such as evidence, twin and most chapters.
-RACE_SAMPLE = $(filter ./node/%,$(RACE_PACKAGES)) ./lab/inproc ./lab ./lab/commands ./lab/internal/part/... \
-	./exercises ./exercises/kit ./tui/internal/lesson/session ./tui/internal/class/roster \
+# The sample leaves out what only computes or plays more of the same on those nodes, such as evidence, twin and the lessons.
+RACE_SAMPLE = $(filter ./node/%,$(RACE_PACKAGES)) ./lab/inproc ./lab ./exercises/kit \
+	./lab/internal/part/clients ./lab/internal/part/faults ./lab/internal/part/fleet ./lab/internal/part/moments \
 	./lab/base/clock ./lab/control ./lab/miniredis ./lab/backend/netfault ./lab/proc \
 	./lab/internal/faults/balancer ./lab/internal/nodes/eventlog ./lab/internal/sockets/forward ./lab/internal/clients/gateway ./lab/internal/clients/ledger \
 	./lab/internal/runtime/lifetime ./lab/internal/clients/load ./lab/internal/clients/tap ./lab/internal/clients/traffic
-# These tests of the lab play many similar scenarios.
-RACE_SWEEPS = ^Test(SeededScenariosRepeat|PassMustBeEarned|EveryExpectation)
 
-.PHONY: help lab practice containers generate test test-all test-release one-address findings picture screens lint check manifests race race-sample bench compat lives explore fuzz mutants program build image systems dist module export test-module release
+.PHONY: help lab practice containers generate test test-all test-long test-release one-address findings picture screens lint check manifests race race-sample bench compat lives explore fuzz mutants program build image systems dist module export test-module release
 .DEFAULT_GOAL := help
 
 help: ## this list
@@ -122,14 +120,21 @@ endif
 
 # `go doc ./node/testkit/testset` says how a test names its set.
 test: ## run the tests that need only Go, with the lessons in simulated time (PKG=./lab TESTFLAGS=-v)
-	REDISLAB_TESTS= $(KEEP_PAGES) $(TEST) $(FEWER_PACKAGES) $(TESTED) $(TESTFLAGS)
+	@REDISLAB_TESTS= $(KEEP_PAGES) $(call run-tests,$(TESTED)) $(FEWER_PACKAGES) $(TESTFLAGS)
 
 test-all: ## also the long tests, and those with real Redis, Chromium and Docker
-	REDISLAB_TESTS=all $(KEEP_PAGES) $(GOTESTSUM) '$(TESTED)' $(TESTLIMITS) $(TESTFLAGS)
+	@REDISLAB_TESTS=all $(KEEP_PAGES) $(call run-tests,$(TESTED)) $(TESTFLAGS)
 	@$(if $(PKG),,$(MAKE) --no-print-directory -j3 one-address module manifests findings)
 
+# These packages take longest, so they start first.
+SLOWEST = ./tui/internal/cli ./docker ./.ci/repo ./node/internal/wiretest ./lab/twin ./tui/internal/page/lesson ./tui/internal/lesson/diagnosis
+
+test-long: # only what test-all adds to test
+	@long=$$($(GO) run ./.ci/longtests $(SLOWEST) $(PACKAGES)) && \
+		REDISLAB_TESTS=all $(KEEP_PAGES) $(call run-tests,$$long) $(TESTFLAGS)
+
 test-release: image ## also every seed, every lesson on every backend, make race, and Windows under Wine (hours)
-	REDISLAB_TESTS=release $(GOTESTSUM) '$(TESTED)' $(TESTLIMITS) -timeout 4h $(TESTFLAGS)
+	@REDISLAB_TESTS=release $(call run-tests,$(TESTED)) -timeout 4h $(TESTFLAGS)
 	@$(if $(PKG),,$(MAKE) --no-print-directory one-address module manifests systems race explore lives LIVES=5m)
 	@$(if $(PKG),,[ "$$(uname)" != Linux ] || .ci/like-mac $(MAKE) --no-print-directory test)
 
@@ -144,14 +149,11 @@ findings: # the parts of make explore that CI runs: the reports' causes and advi
 	cd lab/explore/libraries && $(GO) test -vet=off -run TestFindingsAreExplained/go-redis .
 	cd lab/explore/libraries && REDISLAB_TESTS=all $(GO) test -vet=off -count=1 -parallel 3 -run AgreesWithRedis .
 
-lint: # golangci-lint alone
-	$(if $(LINTED_SINCE),$(GO) run $(GOLANGCI) run --new-from-rev $(LINTED_SINCE) $(TESTED), \
-		@echo "SKIPPED: golangci-lint needs a git clone to tell new code from old")
+lint: # the linters alone
+	@GO='$(GO)' .ci/lint $(TESTED)
 
-check: lint ## gofmt, go vet, staticcheck, go mod tidy, and golangci-lint for new code
+check: lint ## gofmt, go mod tidy, and golangci-lint with go vet and staticcheck
 	@bad=$$(gofmt -l $(CODE)); test -z "$$bad" || { echo "gofmt -w needed:"; echo "$$bad"; exit 1; }
-	$(GO) vet $(PACKAGES)
-	$(GO) run $(STATICCHECK) $(PACKAGES)
 	$(GO) mod tidy -diff
 	cd lab/explore/libraries && $(GO) vet . && $(GO) mod tidy -diff
 	cd lab/miniredis/compare && $(GO) vet . && $(GO) mod tidy -diff
@@ -159,12 +161,12 @@ check: lint ## gofmt, go vet, staticcheck, go mod tidy, and golangci-lint for ne
 manifests: ## check docker/kubernetes against the types of Kubernetes (a Go module of its own)
 	cd docker/kubernetes && $(GO) vet . && $(GO) test -vet=off -count=1 $(TESTFLAGS) .
 
-race: ## run the tests of what is concurrent under the race detector
-	REDISLAB_TESTS=all CGO_ENABLED=1 $(TEST) -race -short -p 3 $(TESTFLAGS) $(RACE_PACKAGES)
-
 # GOMAXPROCS keeps package testset from giving these tests only one thread.
+race: ## run the tests of what is concurrent under the race detector
+	@REDISLAB_TESTS=all GOMAXPROCS=2 CGO_ENABLED=1 $(call run-tests,$(RACE_PACKAGES)) -race -short -p 3 $(TESTFLAGS)
+
 race-sample: ## the part of make race that CI runs: the tests of make test, in fewer packages
-	REDISLAB_TESTS= GOMAXPROCS=2 CGO_ENABLED=1 $(KEEP_PAGES) $(TEST) -race -short -p 3 -skip '$(RACE_SWEEPS)' $(TESTFLAGS) $(RACE_SAMPLE)
+	@REDISLAB_TESTS= GOMAXPROCS=2 CGO_ENABLED=1 $(KEEP_PAGES) $(call run-tests,$(RACE_SAMPLE)) -race -short -p 3 $(TESTFLAGS)
 
 picture: ## film the tour for the README's animated picture (two minutes)
 	$(GO) test ./tui/internal/cli -count=1 -run TestPicture -picture ../../screen.svg
@@ -177,7 +179,7 @@ bench: ## measure against redis-server in one interleaved run (ARGS=--help)
 	@$(GO) run ./node/cmd/bench $(ARGS)
 
 compat: ## compare the server with real Redis; no test may be skipped because Redis is missing
-	REDISLAB_TESTS=all CI=true $(GOTESTSUM) './node/... ./lab/proc ./lab/internal/tests/lives ./tui/internal/lesson/console' $(TESTLIMITS) -count=1 $(TESTFLAGS)
+	@REDISLAB_TESTS=all CI=true $(call run-tests,./node/... ./lab/proc ./lab/internal/tests/lives ./tui/internal/lesson/console) -count=1 $(TESTFLAGS)
 
 lives: ## run three soak tests, each for LIVES (1h): with processes, in simulated time, and on clusters (ARGS='-lives.seed 100')
 	REDISLAB_TESTS=all $(TEST) -count=1 -v -timeout 0 $(TESTFLAGS) -run 'Lives$$' ./lab/internal/tests/lives -args -lives.for $(LIVES) $(ARGS)

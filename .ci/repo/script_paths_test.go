@@ -14,7 +14,7 @@ import (
 func TestScriptsNameRealPaths(t *testing.T) {
 	root := os.DirFS(top)
 	scripts := []string{
-		"Makefile", ".ci/run", ".ci/packages", ".ci/generate", ".ci/gotestsum", ".ci/like-mac", ".ci/one-address",
+		"Makefile", ".ci/run", ".ci/system-packages", ".ci/generate", ".ci/lint", ".ci/like-mac", ".ci/one-address",
 		".ci/harness/check", ".ci/harness/export", ".github/workflows/ci.yml", ".github/workflows/release.yml",
 	}
 	for _, script := range scripts {

@@ -1,6 +1,7 @@
 package walkthrough_test
 
 import (
+	"flag"
 	"testing"
 
 	"redislab/exercises/internal/lessontest"
@@ -14,7 +15,7 @@ func TestMain(m *testing.M) { lessontest.Main(m) }
 // skipRepetition skips a test that would only repeat the chapters' tests, unless somebody reads its output.
 func skipRepetition(t *testing.T) {
 	t.Helper()
-	isRead := testing.Verbose() && !testset.All.Runs() // make test-all is always verbose
+	isRead := flag.Lookup("test.v").Value.String() == "true" // go test -json, which make uses, is verbose too
 	if !isRead && suite.IsSimulated() {
 		t.Skip("the chapters' tests take the same lessons: add -v to read them by document")
 	}
@@ -30,7 +31,7 @@ func TestDocuments(t *testing.T) {
 
 // TestMainRoutes plays the steps that the screen shows.
 func TestMainRoutes(t *testing.T) {
-	if !testset.All.Runs() {
+	if !testset.Release.Runs() {
 		skipRepetition(t)
 	}
 	for _, d := range walkthrough.Routes() {

@@ -21,7 +21,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	testset.OneThread()
+	testset.OneThreadIfQuick()
 	if err := conformance.SideBySide(); err != nil {
 		panic(err)
 	}

@@ -4,6 +4,7 @@ import (
 	"os"
 	"runtime"
 	"runtime/debug"
+	"strconv"
 )
 
 // Count returns how many seeds or rounds a test takes: quick in the set Quick, and all in the larger sets.
@@ -38,23 +39,33 @@ func Sample[T any](n int, all []T) (some []T) {
 	return some
 }
 
-// OneThread is for the TestMain of a package whose tests run in simulated time. Simulated nodes take turns, so a second thread only spins.
-// In the set Quick, it gives this process and its children one thread, and calls [KeepMemory]. The larger sets and the race detector keep
-// real parallelism, and so does a process whose environment sets GOMAXPROCS.
+// OneThread is for the TestMain of a package whose tests run in simulated time. Simulated nodes take turns, so a second
+// thread only spins. It gives this process and its children one thread, and makes them collect garbage less often. The
+// set Release keeps real parallelism, and so does a process whose environment sets GOMAXPROCS, as for the race detector.
 func OneThread() {
-	if All.Runs() || os.Getenv("GOMAXPROCS") != "" {
+	if Release.Runs() || os.Getenv("GOMAXPROCS") != "" {
 		return
 	}
 	runtime.GOMAXPROCS(1)
+	debug.SetGCPercent(gcPercent)
 	_ = os.Setenv("GOMAXPROCS", "1") // the names are valid
-	_ = os.Setenv("GOGC", "400")
-	KeepMemory()
+	_ = os.Setenv("GOGC", strconv.Itoa(gcPercent))
 }
 
+// OneThreadIfQuick is [OneThread] for a package whose tests in the set All put load on nodes in real time.
+func OneThreadIfQuick() {
+	if !All.Runs() {
+		OneThread()
+	}
+}
+
+// gcPercent is a GOGC above which page faults cost more than the collections that it saves.
+const gcPercent = 400
+
 // KeepMemory is for the TestMain of a package whose tests start many nodes. In the set Quick, it makes Go collect
-// garbage less often. A higher percentage costs more in page faults than it saves.
+// garbage less often.
 func KeepMemory() {
 	if !All.Runs() {
-		debug.SetGCPercent(400)
+		debug.SetGCPercent(gcPercent)
 	}
 }

@@ -60,10 +60,10 @@ func (s Set) Only(t testing.TB) {
 	}
 }
 
-// .ci/gotestsum looks for these words in the output of tests.
+// .ci/runtests looks for these words in the output of tests.
 const (
-	usesPeerLogPrefix    = "uses a peer:"
-	missingPeerLogPrefix = "missing peer:"
+	UsesPeerLog    = "uses a peer:"
+	MissingPeerLog = "missing peer:"
 )
 
 // Full reports whether tests use all their seeds, and external programs such as redis-server. It is false for the set Quick, which must
@@ -96,7 +96,7 @@ func Optional(t testing.TB, program string) (path string, ok bool) {
 	}
 	path, err := product.LookReal(program)
 	if err != nil {
-		t.Log(missingPeerLogPrefix, err)
+		t.Log(MissingPeerLog, err)
 		return "", false
 	}
 	Uses(t, program, nil)
@@ -108,7 +108,7 @@ func Optional(t testing.TB, program string) (path string, ok bool) {
 func Uses(t testing.TB, peer string, missing error) {
 	t.Helper()
 	if missing != nil {
-		t.Skip(missingPeerLogPrefix, missing)
+		t.Skip(MissingPeerLog, missing)
 	}
-	t.Log(usesPeerLogPrefix, peer)
+	t.Log(UsesPeerLog, peer)
 }

@@ -7,7 +7,7 @@ import (
 	"redislab/node/testkit/testset"
 )
 
-// skipRecorder notes a skip instead of ending the test. It also hides the log, which .ci/gotestsum reads.
+// skipRecorder notes a skip instead of ending the test. It also hides the log, which .ci/runtests reads.
 type skipRecorder struct {
 	testing.TB
 	skipped bool

@@ -29,7 +29,7 @@ func TestMain(m *testing.M) {
 		Main()
 	}
 	logging.Disable() // as Main does
-	testset.OneThread()
+	testset.OneThreadIfQuick()
 	os.Exit(m.Run())
 }
 
