@@ -47,7 +47,7 @@ func TestOneLessonPerTopology(t *testing.T) {
 func TestLessonsWatched(t *testing.T) {
 	testset.All.Only(t)
 	inClass := func(testing.TB) backend.Backend { return inproc.Sim(inproc.Apart(32 << 20)) }
-	lessontest.CheckAnswers(t, kit.TestSimIn(t, inClass, sampleOfLessons(7, lessonsUnderTest()), kit.Watch))
+	lessontest.CheckAnswers(t, kit.TestSimIn(t, inClass, sampleOfLessons(14, lessonsUnderTest()), kit.Watch))
 }
 
 // TestLessonsInRealTime takes the lessons on our nodes over loopback TCP.

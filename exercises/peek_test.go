@@ -18,7 +18,7 @@ import (
 func TestPeekingChangesNothing(t *testing.T) {
 	lessons := exercises.Path().Lessons[:3]
 	if testset.All.Runs() {
-		lessons = sampleOfLessons(8, exercises.All())
+		lessons = sampleOfLessons(16, exercises.All())
 	}
 	var tasks, seen int
 	for _, ex := range lessons {

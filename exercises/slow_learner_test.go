@@ -16,7 +16,7 @@ const readingPause = 3 * time.Minute
 // A lesson waits for its learner: no step may fail because of the time since the previous one, or since the lab did its part.
 func TestSlowReaders(t *testing.T) {
 	testset.All.Only(t)
-	for _, ex := range sampleOfLessons(13, lessonsUnderTest()) {
+	for _, ex := range sampleOfLessons(26, lessonsUnderTest()) {
 		t.Run(ex.ID, func(t *testing.T) {
 			inproc.Bubble(t, func(t *testing.T) { runWithReadingPauses(t, ex) })
 		})

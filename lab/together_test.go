@@ -37,7 +37,7 @@ func chosenSeeds(t *testing.T, count int) (seeds []int) {
 
 func TestFeaturesTogether(t *testing.T) {
 	score := newTogetherScore(t)
-	for _, seed := range chosenSeeds(t, testset.Count(2, testset.SampleSize(80, 1000))) {
+	for _, seed := range chosenSeeds(t, testset.Count(2, testset.SampleSize(40, 1000))) {
 		t.Run(strconv.Itoa(seed), func(t *testing.T) {
 			inproc.Repeat(t, uint64(seed), func(t *testing.T, first *inproc.Backend) {
 				newBackend := func() backend.Backend { return inproc.Repeatable(uint64(seed)) }

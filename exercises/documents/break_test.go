@@ -27,7 +27,7 @@ func TestABreakNeverChangesAnAnswer(t *testing.T) {
 		"memory": simulated,
 		"files":  func() backend.Backend { return savingFiles{inproc.Sim()} },
 	}
-	for _, ex := range documents.Lessons() {
+	for i, ex := range documents.Lessons() {
 		for name, backend := range ways {
 			t.Run(ex.ID+"/"+name, func(t *testing.T) {
 				var want []string
@@ -38,6 +38,9 @@ func TestABreakNeverChangesAnAnswer(t *testing.T) {
 					testset.Release.Only(t)
 				default:
 					testset.All.Only(t)
+					if takesFiles := i%2 == 0; takesFiles != (name == "files") {
+						testset.Release.Only(t) // the lessons take turns with the two ways
+					}
 				}
 				inproc.Bubble(t, func(t *testing.T) {
 					got := newLearnerOn(t, ex, backend).takeWithBreaks()

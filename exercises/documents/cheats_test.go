@@ -38,7 +38,7 @@ const (
 // Each cheat is tried on each form of each task, with several pauses between its lines.
 func TestCheatsEarnNoPass(t *testing.T) {
 	testset.All.Only(t)
-	for i, ex := range documents.Lessons() {
+	for i, ex := range testset.Sample(2, documents.Lessons()) {
 		t.Run(path.Base(ex.ID), func(t *testing.T) {
 			var saved kit.Exercise
 			var attempts []cheatAttempt
@@ -71,7 +71,7 @@ func isHonest(name string) bool {
 // A task that is solved must fail again after a line that gives up some safety.
 func TestUnsafeEndsEarnNoPass(t *testing.T) {
 	testset.All.Only(t)
-	for i, ex := range documents.Lessons() {
+	for i, ex := range testset.Sample(2, documents.Lessons()) {
 		t.Run(path.Base(ex.ID), func(t *testing.T) {
 			var saved kit.Exercise
 			inproc.Bubble(t, func(t *testing.T) { saved = atTask(t, ex.WithTask(0)).checkpoint() })

@@ -164,7 +164,9 @@ func TestEveryStepCanBeResumed(t *testing.T) {
 	for _, ex := range documents.Lessons() {
 		t.Run(ex.ID, func(t *testing.T) {
 			count := len(interruptions)
-			if ex.ID == documents.ResizeID || !buildsOwnData(ex) { // these take seconds
+			if ex.ID == documents.ResizeID {
+				testset.Release.Only(t)
+			} else if !buildsOwnData(ex) { // these take seconds
 				testset.All.Only(t)
 				count = testset.SampleSize(1, count)
 			}

@@ -49,9 +49,14 @@ func (l *learner) tryRoute(lines []kit.Cmd) (results []kit.Result) {
 }
 
 // Each form of a task fails unsolved and after each pitfall, and passes by each route, on nodes that were saved and
-// restored. TestLessons takes a task straight after its lesson.
+// restored. CI takes each solution, and a quarter of the rest. TestLessons takes a task straight after its lesson.
 func TestTasks(t *testing.T) {
 	testset.All.Only(t)
+	variantCount := 0
+	isSampled := func() bool {
+		variantCount++
+		return variantCount%4 == 0 || testset.Release.Runs()
+	}
 	for _, ex := range documents.Lessons() {
 		t.Run(ex.ID, func(t *testing.T) {
 			if len(ex.Tasks) == 0 {
@@ -82,10 +87,14 @@ func TestTasks(t *testing.T) {
 				}
 				try("solution", form.Commands, true)
 				for _, route := range form.OtherRoutes {
-					try(route.Name, route.Commands, true)
+					if isSampled() {
+						try(route.Name, route.Commands, true)
+					}
 				}
 				for _, pitfall := range form.Pitfalls {
-					try(pitfall.Name, pitfall.Commands, false)
+					if isSampled() {
+						try(pitfall.Name, pitfall.Commands, false)
+					}
 				}
 			}
 		})

@@ -92,7 +92,7 @@ func TestDamagedLinesDontPanic(t *testing.T) {
 	testset.All.Only(t)
 	files, err := filepath.Glob("testdata/incidents/*.json.gz")
 	check(t, err)
-	for seed := range 20 * len(files) {
+	for seed := range testset.SampleSize(5, 20) * len(files) {
 		in, err := loadIncident(files[seed%len(files)])
 		check(t, err)
 		random := rand.New(rand.NewPCG(uint64(seed), 0))

@@ -67,11 +67,15 @@ func loadRecordings(t *testing.T) (all []*recordedDeployment) {
 	}
 }
 
-// sampleOfRecordings returns all recordings in the long set of tests, and otherwise a quarter. The race detector gets
-// a quarter too.
+// sampleOfRecordings returns a quarter of the recordings in the quick set of tests and for the race detector, half of
+// them in the long set, and all before a release.
 func sampleOfRecordings(t *testing.T) (sample []*recordedDeployment) {
+	stride := 4
+	if testset.Full() {
+		stride = testset.SampleSize(2, 1)
+	}
 	for i, d := range loadRecordings(t) {
-		if testset.Full() || i%4 == 0 {
+		if i%stride == 0 {
 			sample = append(sample, d)
 		}
 	}

@@ -23,12 +23,7 @@ import (
 
 // needProcessTime keeps the second build out of the quick tests.
 func needProcessTime(t *testing.T) {
-	testset.Release.Only(t)
-	needSampleOfProcessTime(t)
-}
-
-// needSampleOfProcessTime is for the one test that CI runs. It compiles the package and the server again.
-func needSampleOfProcessTime(t *testing.T) {
+	testset.Release.Only(t) // the tag faketime makes Go compile everything again, from the runtime up
 	skipUnlessLong(t)
 	if runtime.GOOS != "linux" {
 		t.Skip("process time needs Linux")
@@ -119,7 +114,7 @@ func TestCorrectServiceSurvivesInProcessTime(t *testing.T) {
 }
 
 func TestSearchMovesToProcessTimeAndExplains(t *testing.T) {
-	needSampleOfProcessTime(t)
+	needProcessTime(t)
 	f := inproc.Search(t, sentinelTopology(), webShop(5*time.Second, true), explore.Only(explore.Isolate), explore.Seed(1)).Failure
 	if f == nil || !f.ProcessTime || f.Repeated != f.Replays || !strings.Contains(f.In(say.En), "but its writes had not reached node-") {
 		t.Errorf("got %+v; want lost writes in process time that always repeat, with their cause", f)

@@ -67,6 +67,9 @@ func TestProposalsChangeTheUsersFiles(t *testing.T) {
 		"a flaw comes first":       {files{"compose.yaml": compose, "s.conf": byName + "sentinel port 1\n"}, "remove `sentinel port`.*ipv4_address"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name == "sentinels by name" { // the next case has its proposal too
+				testset.Release.Only(t)
+			}
 			r := whatIf(t, load(t, c.input, twin.Options{}))
 			death, _ := r.Find(twin.Failure{Kind: twin.Death, Target: r.Twin.Nodes[0].ID})
 			steps, isBetter := "", false

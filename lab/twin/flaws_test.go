@@ -108,7 +108,7 @@ func TestTwinHasTheFlaws(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			if testing.Short() && i > 0 {
 				t.Skip("one trial is like another to the race detector")
-			} else if i%5 != 0 {
+			} else if i%10 != 0 {
 				testset.Release.Only(t)
 			} else if i > 0 {
 				testset.All.Only(t)

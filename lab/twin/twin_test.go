@@ -193,7 +193,7 @@ func findingsOf(r *twin.Report) (names []string) {
 func TestWhatIf(t *testing.T) {
 	testset.All.Only(t)
 	beside := func(h int) int { return []int{1, 3, 2}[h-1] }
-	for _, c := range []struct {
+	for _, c := range testset.Sample(3, []struct {
 		name, zones string
 		input       files
 		findings    []string
@@ -204,7 +204,7 @@ func TestWhatIf(t *testing.T) {
 		{"two zones", "east 10.0.0.1 10.0.0.2\nwest 10.0.0.3", sentinelFiles([]int{3}, []int{1, 2, 3}, 2, ""), []string{"death east"},
 			"[Move sentinel-2 to a host of its own in new-zone-1.]"},
 		{"a replica beside its master", "", clusterFiles(3, beside), []string{"death 10.0.0.1"}, "[Move node-4 to a host of its own.]"},
-	} {
+	}) {
 		t.Run(c.name, func(t *testing.T) {
 			tw, err := build(c.input, twin.Options{Zones: c.zones})
 			check(t, err)

@@ -181,7 +181,7 @@ func TestValkeySortsReplicas(t *testing.T) {
 		for _, m := range members {
 			var nodes []redis.ClusterNode
 			await(t, "all replicas are listed", func() error {
-				//lint:ignore SA1019 the test is about CLUSTER SLOTS
+				//nolint:staticcheck // the test is about CLUSTER SLOTS
 				if nodes = m.c.ClusterSlots(t.Context()).Val()[0].Nodes; len(nodes) != len(members) {
 					return fmt.Errorf("%v lists %v", m, nodes)
 				}

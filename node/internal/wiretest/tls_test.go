@@ -39,6 +39,9 @@ func TestClientsWithTLS(t *testing.T) {
 	n := testNode(t, tlsArgs(ca, ca.Issue("server"), port)...)
 	plain, secured := testClient(t, n.Addr().String()), testTLSClient(t, loopbackAddr(port), ca.Issue("client").Config())
 	long := strings.Repeat("0123456789", 1<<20)
+	if testing.Short() { // the race detector makes each byte slow
+		long = long[:1<<20]
+	}
 	if err := secured.Set(ctx, "k", long, 0).Err(); err != nil {
 		t.Fatal(err)
 	}

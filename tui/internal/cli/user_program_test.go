@@ -152,7 +152,7 @@ func TestChildrenEndWithTheLab(t *testing.T) {
 func TestSearchWithPythonServices(t *testing.T) {
 	testset.Peer(t, "/usr/bin/python3")
 	testset.Uses(t, "python3-redis", exec.Command("/usr/bin/python3", "-c", "import redis").Run())
-	services, schedules := map[string]string{"payments": "there were only 30"}, "8"
+	services, schedules := map[string]string{"payments": "there were only 30"}, "3"
 	flags := "--speed 5 --only lose-reply"
 	if testset.Release.Runs() {
 		services["orders"], services["invoices"], schedules, flags = "acknowledged writes", "has run twice", "300", "--speed 10"

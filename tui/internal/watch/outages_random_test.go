@@ -32,7 +32,7 @@ func TestOutagesUnderRandomFaults(t *testing.T) {
 	}
 	seeds, rounds := 1, 3
 	if testset.Full() {
-		seeds, rounds = testset.SampleSize(4, 12), testset.SampleSize(3, 7)
+		seeds, rounds = testset.SampleSize(2, 12), testset.SampleSize(3, 7)
 	}
 	for name, topology := range topologies {
 		for seed := range seeds {

@@ -79,14 +79,11 @@ func TestWipesUnderRandomRestarts(t *testing.T) {
 	}
 	for i, story := range restartStories {
 		for j, c := range topologies {
-			isQuick := j == i%2
-			isInSample := isQuick || j == 2+i%2
+			isInSample := j == i%len(topologies)
 			for seed := range testset.SampleSize(1, 6) {
 				t.Run(fmt.Sprint(story.name, "/", c.name, "/", seed), func(t *testing.T) {
 					if !isInSample {
 						testset.Release.Only(t)
-					} else if !isQuick {
-						testset.All.Only(t)
 					}
 					inproc.Simulate(t, c.topology.With(lab.Set("save", `""`)), func(t *testing.T, l *lab.Lab) {
 						random := rand.New(rand.NewPCG(uint64(seed), uint64(i*len(topologies)+j)))

@@ -441,7 +441,7 @@ func examSchedules(t *testing.T) (names []string, schedules []schedule) {
 	if *examSchedule != "" {
 		return []string{"schedule"}, []schedule{parseSchedule(*examSchedule)}
 	}
-	firstSeed, lastSeed := seedRange(t, testset.SampleSize(6, 500))
+	firstSeed, lastSeed := seedRange(t, testset.SampleSize(2, 500))
 	if *examSeeds == "" {
 		for i, text := range pastFaults {
 			names, schedules = append(names, fmt.Sprint("past-", i+1)), append(schedules, parseSchedule(text))

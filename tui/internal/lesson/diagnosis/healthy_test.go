@@ -187,7 +187,7 @@ func TestLessonsShowOnlyTheirFaults(t *testing.T) {
 			}
 		}
 	}
-	for _, ex := range testset.Sample(4, lessons) {
+	for _, ex := range testset.Sample(8, lessons) {
 		if ex.Challenge || len(kit.Missing(ex, inproc.Sim())) > 0 {
 			continue
 		}

@@ -18,7 +18,7 @@ func TestGeneratedLearner(t *testing.T) {
 		lessonByID(documents.ReplicasID), lessonByID(documents.SentinelsID), lessonByID(documents.PSyncID),
 	}
 	if testset.All.Runs() {
-		lessons = append(documents.Lessons(), lessonByID(exercises.TourID))
+		lessons = append(testset.Sample(6, documents.Lessons()), lessonByID(exercises.TourID))
 	}
 	for i := range testset.SampleSize(len(lessons), 500) {
 		ex, seed := lessons[i%len(lessons)], uint64(1+i/len(lessons))
@@ -58,9 +58,9 @@ func TestABreakAfterEachLine(t *testing.T) {
 
 // Real redis-cli assigns the replicas at random. The learner types the document's own lines, which name node-5.
 func TestEachAssignmentOfReplicas(t *testing.T) {
-	testset.All.Only(t)
+	testset.Release.Only(t)
 	all := [][]int{{2, 0, 1}, {0, 1, 2}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 1, 0}}
-	for _, masters := range testset.Sample(len(all), all) {
+	for _, masters := range all {
 		t.Run(fmt.Sprint(masters), func(t *testing.T) {
 			wander(t, lessonByID(documents.ResizeID), 1, func(w *wanderer) {
 				route := func() []kit.Cmd {

@@ -73,11 +73,8 @@ func TestEveryLessonCanBeFinished(t *testing.T) {
 
 func TestHandsOnLessonsTakeAnyMix(t *testing.T) {
 	lessons, seeds := []kit.Exercise{lessonByID(documents.ReplicasID)}, uint64(1)
-	if testset.All.Runs() {
-		lessons = testset.Sample(3, append(documents.Lessons(), lessonByID(exercises.TourID)))
-	}
 	if testset.Release.Runs() {
-		seeds = 8
+		lessons, seeds = append(documents.Lessons(), lessonByID(exercises.TourID)), 8
 	}
 	for _, ex := range lessons {
 		for seed := range seeds {
@@ -91,7 +88,7 @@ func TestHandsOnLessonsTakeAnyMix(t *testing.T) {
 func TestLinesFromOwnClientCount(t *testing.T) {
 	lessons := []kit.Exercise{lessonByID(documents.SingleID)}
 	if testset.All.Runs() {
-		lessons = testset.Sample(3, slices.Insert(documents.Lessons(), 0, lessonByID(exercises.TourID)))
+		lessons = testset.Sample(7, slices.Insert(documents.Lessons(), 0, lessonByID(exercises.TourID)))
 	}
 	for _, ex := range lessons {
 		finishLesson(t, ex, habits{"own", kit.Watch, always(byOwnClient), 2 * time.Second, 100, 30, kit.En})
@@ -106,7 +103,13 @@ func TestTourNeedsFewPageTurns(t *testing.T) {
 	}{{100, 30, 0, "1"}, {100, 30, 0, "3"}, {80, 24, 4, "1"}, {80, 24, 4, "3"}}
 	for i, c := range cases {
 		for _, lang := range kit.Langs() {
-			if !testset.All.Runs() && (i > 0 || lang != kit.En) {
+			set := testset.Release
+			if i == 0 && lang == kit.En {
+				set = testset.Quick
+			} else if i == 3 && lang == kit.Zh {
+				set = testset.All
+			}
+			if !set.Runs() {
 				continue
 			}
 			inproc.Bubble(t, func(t *testing.T) {

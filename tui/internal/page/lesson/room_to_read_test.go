@@ -171,6 +171,9 @@ func TestRoomToReadInAnElection(t *testing.T) {
 func TestNoScreenShakes(t *testing.T) {
 	testset.All.Only(t)
 	for id, grows := range map[string][]string{exercises.TourID: {"kill"}, documents.ResizeID: {"reshard", "detect"}} {
+		if id == documents.ResizeID && !testset.Release.Runs() {
+			continue
+		}
 		var small, large roomFigures
 		small.take(t, lessonByID(id), kit.En, 80, 24)
 		large.take(t, lessonByID(id), kit.Zh, 120, 40)
