@@ -165,7 +165,7 @@ func clusterMessagesClaims() lessonClaims {
 			step: "routine", teaches: "CLUSTER INFO counts the slots that work",
 			bug:  "a failed master's slots count as ok",
 			file: "machine/cluster/command_topology.go", after: "case n.hasFlag(bus.Failed):",
-			right: "fail++", extra: "ok++",
+			right: "fail += n.slotCount", extra: "ok += n.slotCount",
 			check: "flags and slots",
 		},
 		{
