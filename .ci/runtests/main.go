@@ -1,4 +1,4 @@
-// Runtests runs go test for the Makefile. It prints a line for each package, then the failures, and then the counts:
+// Runtests runs go test for the Makefile. It prints a line for each package, with its failures, and then the counts:
 //
 //	$ go run ./.ci/runtests ./lab/view/... -vet=off
 //	[1/2] ok    lab/view/rule  0.0s
@@ -18,7 +18,6 @@ import (
 	"bufio"
 	"cmp"
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"os/exec"
@@ -51,14 +50,16 @@ func (r runner) run(args []string) bool {
 	all := newResults(r.out, r.countPackages(packages), slices.ContainsFunc(flags, asksForOutput.MatchString))
 	err := r.goTest(all, args)
 	if err != nil && len(all.failures()) == 0 {
-		all.fail("go test", err.Error())
+		all.fail("go test: " + err.Error())
 	}
-	all.printFailures()
 	r.retry(all, flags)
 	r.checkPeers(all)
 
+	for _, f := range all.failures() {
+		all.printf("FAILED: %s\n", f)
+	}
 	passed, failed, skipped := all.counts()
-	_, _ = fmt.Fprintf(r.out, "%d passed, %d failed, %d skipped\n", passed, failed, skipped)
+	all.printf("%d passed, %d failed, %d skipped\n", passed, failed, skipped)
 	return failed == 0
 }
 

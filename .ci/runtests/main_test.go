@@ -70,7 +70,7 @@ func TestRunEndsWithTheCounts(t *testing.T) {
 		{name: "no compilation", body: `nonsense()`, want: "undefined: nonsense", counts: oneFailure},
 		{name: "a pass", want: "[1/1] ok    trial", counts: "1 passed, 0 failed, 0 skipped"},
 		{name: "an exit", body: `t.Log("last words"); os.Exit(3)`, want: "last words", counts: oneFailure},
-		{name: "a wrong flag", flags: []string{"-p=x"}, want: "FAIL: go test", counts: oneFailure},
+		{name: "a wrong flag", flags: []string{"-p=x"}, want: "FAILED: go test", counts: oneFailure},
 		{
 			name: "-count", body: `if first { t.Fail() }`, flags: []string{"-count=2"},
 			counts: "1 passed, 1 failed, 0 skipped",

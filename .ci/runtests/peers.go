@@ -33,7 +33,6 @@ func (r runner) retry(first *results, flags []string) {
 		second := newResults(r.out, 1, first.isVerbose)
 		args := slices.Concat([]string{f.pkg, "-count=1"}, flags, []string{"-test.run=" + only(f.name)})
 		err := r.goTest(second, args)
-		second.printFailures()
 		if again := second.latest[f.testID]; err != nil || again == nil || again.end != actionPass {
 			first.printf("%s has not passed the second time either\n", f)
 			return

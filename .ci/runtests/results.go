@@ -122,11 +122,14 @@ func (rs *results) endPackage(pkg *result, seconds float64) {
 	}
 	total := fmt.Sprint(max(rs.packageCount, rs.packagesDone))
 	rs.printf("[%*d/%s] %-4s  %s  %s\n", len(total), rs.packagesDone, total, verdict, pkg.shortPackage(), took)
+	if pkg.end == actionFail {
+		rs.printOutput(pkg.pkg)
+	}
 }
 
 // fail records a failure that belongs to no test.
-func (rs *results) fail(what, why string) {
-	rs.all = append(rs.all, &result{testID: testID{pkg: what}, end: actionFail, output: []string{why + "\n"}})
+func (rs *results) fail(what string) {
+	rs.all = append(rs.all, &result{testID: testID{pkg: what}, end: actionFail})
 }
 
 // failed returns the tests and packages that have failed.
@@ -143,26 +146,26 @@ func (rs *results) failures() []*result {
 	})
 }
 
-// printFailures prints the output of what has failed, unless it was printed as it came.
-func (rs *results) printFailures() {
-	if rs.isVerbose {
-		return
-	}
+// printOutput prints what the failed tests of a package have said, and what the package has said outside its tests.
+func (rs *results) printOutput(pkg string) {
 	for _, r := range rs.failed() {
-		// What a package prints outside its tests, such as a panic, explains them, unless it is only go test's verdict.
-		if r.name == "" && !slices.Contains(rs.failures(), r) && !slices.ContainsFunc(r.output, isNews) {
+		if r.pkg != pkg || !slices.ContainsFunc(r.output, isNews) {
 			continue
 		}
 		rs.printf("\n=== FAIL: %s\n", r)
 		for _, line := range r.output {
-			if !strings.HasPrefix(line, "=== ") {
+			if isNews(line) {
 				rs.printf("%s", line)
 			}
 		}
 	}
+	rs.printf("\n")
 }
 
-func isNews(line string) bool { return !strings.HasPrefix(line, "FAIL") }
+// isNews reports whether a line says more than go test's frames and verdicts.
+func isNews(line string) bool {
+	return !strings.HasPrefix(line, "=== ") && !strings.HasPrefix(line, "FAIL")
+}
 
 func (rs *results) counts() (passed, failed, skipped int) {
 	for _, r := range rs.all {
