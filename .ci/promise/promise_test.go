@@ -21,7 +21,7 @@ import (
 const ownProcess = "REDISLAB_PROMISED_EXAMPLE"
 
 func TestMain(m *testing.M) {
-	testset.OneThread()
+	testset.OneThreadIfQuick()
 	if os.Getenv(ownProcess) == "TestSharedLab" {
 		sharedLabMain(m)
 		return

@@ -18,6 +18,6 @@ const top = "../.."
 func fromTop(name string) string { return filepath.Join(top, name) }
 
 func TestMain(m *testing.M) {
-	testset.OneThread()
+	testset.OneThreadIfQuick()
 	goleak.VerifyTestMain(testset.AwaitingProbes{M: m})
 }

@@ -5,8 +5,12 @@ import (
 
 	"redislab/exercises/documents"
 	"redislab/exercises/internal/lessontest"
+	"redislab/node/testkit/testset"
 )
 
-func TestMain(m *testing.M) { lessontest.Main(m) }
+func TestMain(m *testing.M) {
+	testset.OneThread()
+	lessontest.Main(m)
+}
 
 func TestLessons(t *testing.T) { lessontest.Run(t, documents.Lessons()) }

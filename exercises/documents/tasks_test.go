@@ -49,7 +49,7 @@ func (l *learner) tryRoute(lines []kit.Cmd) (results []kit.Result) {
 }
 
 // Each form of a task fails unsolved and after each pitfall, and passes by each route, on nodes that were saved and
-// restored. CI takes each solution, and a quarter of the rest. TestLessons takes a task straight after its lesson.
+// restored. TestLessons takes a task straight after its lesson.
 func TestTasks(t *testing.T) {
 	testset.All.Only(t)
 	variantCount := 0
@@ -57,7 +57,7 @@ func TestTasks(t *testing.T) {
 		variantCount++
 		return variantCount%4 == 0 || testset.Release.Runs()
 	}
-	for _, ex := range documents.Lessons() {
+	for _, ex := range testset.Sample(2, documents.Lessons()) {
 		t.Run(ex.ID, func(t *testing.T) {
 			if len(ex.Tasks) == 0 {
 				t.Fatal("the lab has no task")

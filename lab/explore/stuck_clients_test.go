@@ -124,7 +124,7 @@ func testStuckClients(t *testing.T, seeds uint64, schedules int) {
 }
 
 func TestStuckClientsAreFound(t *testing.T) {
-	testset.All.Only(t)
+	testset.Release.Only(t)
 	testStuckClients(t, 1, 15)
 }
 

@@ -24,7 +24,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	testset.OneThread()
+	testset.OneThreadIfQuick()
 	m.Run()
 }
 

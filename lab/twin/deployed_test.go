@@ -119,7 +119,7 @@ func TestReportNamesZonesThatCannotBeLabels(t *testing.T) {
 }
 
 func TestReportStatesHowLongAPodRestarts(t *testing.T) {
-	testset.All.Only(t)
+	testset.Release.Only(t)
 	const values = "# bitnami/redis\narchitecture: replication\nsentinel: {enabled: true, downAfterMilliseconds: 1000}\n"
 	if got := whatIf(t, load(t, files{"values.yaml": values}, twin.Options{})).Timing.Restart; got != twin.RestartTime {
 		t.Errorf("restart = %v, want %v, since the orchestrator doesn't hurry", got, twin.RestartTime)

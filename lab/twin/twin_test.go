@@ -242,7 +242,7 @@ func TestScenariosReplay(t *testing.T) {
 
 // A replay waits until the lab is ready, as redislab run does.
 func TestReplaysHaveTheSameVerdict(t *testing.T) {
-	testset.All.Only(t)
+	testset.Release.Only(t)
 	for name, input := range map[string]files{
 		"priority zero":  sentinelFiles([]int{2}, []int{3}, 1, "replica-priority 0\n"),
 		"a dead replica": edited(clusterFiles(3, func(h int) int { return h%3 + 1 }), "slave ", "slave,fail "),

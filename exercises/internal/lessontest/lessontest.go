@@ -22,7 +22,7 @@ import (
 
 // Main runs a package's tests, and fails if a lesson leaves a goroutine behind.
 func Main(m *testing.M) {
-	testset.OneThread()
+	testset.OneThreadIfQuick()
 	logging.Disable() // lessons break connections on purpose
 	// Otherwise a simulated lesson creates a channel in Go's resolver, and the next lesson crashes on it.
 	_, _ = net.LookupHost("localhost")

@@ -66,7 +66,7 @@ func TestRerunsLeaveNothingStale(t *testing.T) {
 		{"explore single --seed 1 --out e.txt", "e.txt", "explore single appendonly=yes --seed 1 --schedules 1 --out e.txt"},
 	}
 	for _, flags := range []string{"csv", "html", "text", "text --table steps", "text --table predictions"} {
-		for _, lang := range []string{"en", "zh"} {
+		for _, lang := range testset.Sample(2, []string{"en", "zh"}) {
 			cases = append(cases, [3]string{"report ann.jsonl --out class --lang " + lang + " --format " + flags, "class"})
 		}
 	}

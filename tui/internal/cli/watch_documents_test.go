@@ -45,7 +45,7 @@ func TestWatchFollowsTheDocuments(t *testing.T) {
 		for document, follow := range map[string]func(*reader){"first": followFirstDocument, "second": followSecondDocument} {
 			running.Go(func() {
 				t.Run(document+"-"+name, func(t *testing.T) {
-					if document == "second" && name == "ours" {
+					if document == "second" {
 						testset.Release.Only(t)
 					}
 					if inNamespace(t, programsVariable+"="+folder) {

@@ -16,7 +16,7 @@ import (
 
 // Main is the TestMain of those tests. It fails them if a goroutine leaks.
 func Main(m *testing.M) {
-	testset.OneThread()
+	testset.OneThreadIfQuick()
 	goleak.VerifyTestMain(testset.AwaitingProbes{M: m})
 }
 

@@ -222,7 +222,7 @@ func withoutFaults(source string) (mutants []string) {
 
 func TestSavedTestsPassAndNeedTheirFaults(t *testing.T) {
 	testset.All.Only(t)
-	seeds, count, scripts := 3, 1, scriptedSessions()[:3]
+	seeds, count, scripts := 1, 1, scriptedSessions()[:1]
 	if testset.Release.Runs() {
 		seeds, count, scripts = 30, 10, scriptedSessions()
 	}

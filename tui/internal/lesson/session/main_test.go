@@ -7,6 +7,6 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	testset.OneThread()
+	testset.OneThreadIfQuick()
 	m.Run()
 }

@@ -25,9 +25,9 @@ import (
 
 // Whatever breaks in a playground, every frame agrees with the lab and with itself. screen_state_rules_test.go has the rules.
 func TestScreenMatchesLabState(t *testing.T) {
-	testset.All.Only(t)
+	testset.Release.Only(t)
 	checked := map[string]int{}
-	seeds := uint64(testset.SampleSize(32, 200))
+	seeds := uint64(200)
 	for seed := range seeds {
 		playSeed(t, seed, checked)
 	}

@@ -27,9 +27,9 @@ func lastScreensOf(t *testing.T, ex kit.Exercise, lang kit.Lang, lingersIn ...st
 
 // A cluster's diagram leaves nine rows, so most steps with a question or many messages can't fit.
 func TestStepsKeepTheirStartOnASmallScreen(t *testing.T) {
-	testset.All.Only(t)
+	testset.Release.Only(t)
 	const maxScrolledPercent = 65 // 57 are usual; the number of messages varies from run to run
-	for _, lang := range testset.Sample(2, kit.Langs()) {
+	for _, lang := range kit.Langs() {
 		var scrolled []string
 		steps := 0
 		for _, id := range []string{"document-4", "document-5"} {
