@@ -145,7 +145,7 @@ generate: ## write anew what comes from our own code: screens, answers, tables a
 one-address: build ## take the first path on a machine that has only the loopback address 127.0.0.1, as macOS does
 	@.ci/one-address bin/redislab run --mode do --backend inproc first-path
 
-findings: # the parts of make explore that make test-all runs: the reports' causes and advice, and a sample of simulated against real time
+findings: # the parts of make explore that CI runs: the reports' causes and advice, and a sample of simulated against real time
 	cd lab/explore/libraries && $(GO) test -vet=off -run TestFindingsAreExplained/go-redis .
 	cd lab/explore/libraries && REDISLAB_TESTS=all $(GO) test -vet=off -count=1 -parallel 3 -run AgreesWithRedis .
 

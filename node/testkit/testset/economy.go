@@ -41,7 +41,7 @@ func Sample[T any](n int, all []T) (some []T) {
 
 // OneThread is for the TestMain of a package whose tests run in simulated time. Simulated nodes take turns, so a second
 // thread only spins. It gives this process and its children one thread, and makes them collect garbage less often. The
-// set Release keeps real parallelism, and so does a process whose environment sets GOMAXPROCS, as for the race detector.
+// set Release keeps real parallelism, and so does a process with GOMAXPROCS set, as under the race detector.
 func OneThread() {
 	if Release.Runs() || os.Getenv("GOMAXPROCS") != "" {
 		return
