@@ -23,6 +23,9 @@ func TestScriptsLikeRedis(t *testing.T) {
 	}
 	var cases []compatCase
 	for _, file := range files {
+		if testing.Short() && filepath.Base(file) == "hostile.txt" {
+			continue // these scripts only compute, and the race detector makes one take most of testTimeout
+		}
 		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
