@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"redislab/exercises"
+	"redislab/exercises/course"
 	"redislab/exercises/internal/lessontest"
 	"redislab/exercises/kit"
 	"redislab/exercises/walkthrough"
@@ -93,7 +94,7 @@ func TestNoHabitFindsTheAnswers(t *testing.T) {
 // questionsByCourse returns the questions of each chapter, path and route, under the names that kit.Answers uses.
 func questionsByCourse() map[string]map[string]*kit.Question {
 	courses := map[string]map[string]*kit.Question{}
-	add := func(course, lesson string, step kit.Step) {
+	add := func(course, lesson string, step course.LessonStep) {
 		if step.Question == nil {
 			return
 		}
@@ -105,7 +106,7 @@ func questionsByCourse() map[string]map[string]*kit.Question {
 	for _, chapter := range append(exercises.Chapters(), exercises.Path(), exercises.BuildPath()) {
 		for _, ex := range chapter.Lessons {
 			for _, step := range ex.Steps {
-				add(chapter.ID, ex.ID, step)
+				add(chapter.ID, ex.ID, exercises.SummarizeStep(step))
 			}
 		}
 	}

@@ -54,10 +54,12 @@ func buildChapters() []kit.Chapter {
 }
 
 // All lists every lesson in order. A lesson comes after those that it builds on.
-func All() []kit.Exercise {
-	var all []kit.Exercise
-	for _, c := range Chapters() {
-		all = append(all, c.Lessons...)
+func All() []kit.Exercise { return LessonsOf(Chapters()...) }
+
+// LessonsOf returns the lessons of some chapters, in order.
+func LessonsOf(chapters ...kit.Chapter) (lessons []kit.Exercise) {
+	for _, ch := range chapters {
+		lessons = append(lessons, ch.Lessons...)
 	}
-	return all
+	return lessons
 }

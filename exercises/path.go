@@ -27,8 +27,8 @@ const ChallengesID = "challenges"
 func Courses() []course.Course { return builtCourses() }
 
 var builtCourses = sync.OnceValue(func() []course.Course {
-	all := All()
-	challenges := slices.DeleteFunc(slices.Clone(all), func(ex kit.Exercise) bool { return !ex.Challenge })
+	all := Summaries()
+	challenges := slices.DeleteFunc(slices.Clone(all), func(ex course.Lesson) bool { return !ex.Challenge })
 	return []course.Course{
 		{
 			ID: ChallengesID, Title: kit.T("Challenges", "挑战"),
@@ -57,10 +57,10 @@ var builtCourses = sync.OnceValue(func() []course.Course {
 	}
 })
 
-func wholeLessons(all []kit.Exercise, ids ...string) []course.Section {
-	var lessons []kit.Exercise
+func wholeLessons(all []course.Lesson, ids ...string) []course.Section {
+	var lessons []course.Lesson
 	for _, id := range ids {
-		ex := all[slices.IndexFunc(all, func(ex kit.Exercise) bool { return ex.ID == id })]
+		ex := all[course.IndexOfLesson(all, id)]
 		ex.After = nil // what the path needs stands on it
 		lessons = append(lessons, ex)
 	}
@@ -78,7 +78,7 @@ func BuildPath() kit.Chapter { return asChapter(BuildPathID) }
 // asChapter returns a copy of a course's lessons, which the caller may change.
 func asChapter(id string) kit.Chapter {
 	c, _ := course.Find(Courses(), id)
-	return kit.Chapter{ID: id, Title: c.Title, Lessons: cloneEach(c.Lessons(), cloneLesson)}
+	return kit.Chapter{ID: id, Title: c.Title, Lessons: Pick(All(), c.Lessons())}
 }
 
 // DocumentPorts returns the port that the source documents give to the first node of a hands-on lesson, followed

@@ -55,8 +55,8 @@ type Section struct {
 	Steps          []Step
 
 	// Only a document's main route has these.
-	Deeper        []*kit.Exercise // whole lessons with the material that the route leaves out
-	OtherVersions [][]Step        // the section's steps in the long walkthrough, and in the releases
+	Deeper        []*Lesson // whole lessons with the material that the route leaves out
+	OtherVersions [][]Step  // the section's steps in the long walkthrough, and in the releases
 }
 
 // Heading returns the section's number and title.
@@ -64,7 +64,7 @@ func (s Section) Heading(l kit.Lang) string { return strings.TrimSpace(s.Number 
 
 // Step is a step of a lesson.
 type Step struct {
-	Lesson *kit.Exercise
+	Lesson *Lesson
 	Index  int // in the lesson's Steps
 }
 
@@ -73,7 +73,7 @@ func (s Step) Name() string { return s.Lesson.Steps[s.Index].Name }
 
 // Of returns the course that takes some lessons whole, such as a chapter's. Each lesson is a section, numbered from 1.
 // Playgrounds are left out, because they have no end.
-func Of(lessons ...kit.Exercise) (c Course) {
+func Of(lessons ...Lesson) (c Course) {
 	for _, ex := range lessons {
 		s := Section{Number: strconv.Itoa(len(c.Sections) + 1), Title: ex.Title, Summary: ex.Summary}
 		for i := range ex.Steps {
@@ -101,7 +101,7 @@ func (c Course) IndexOf(number string) int {
 }
 
 // Lessons returns the lessons that the course has steps of, in the order of their first step.
-func (c Course) Lessons() (lessons []kit.Exercise) {
+func (c Course) Lessons() (lessons []Lesson) {
 	seen := map[string]bool{}
 	for _, section := range c.Sections {
 		for _, step := range section.Steps {
@@ -117,7 +117,7 @@ func (c Course) Lessons() (lessons []kit.Exercise) {
 // Next returns the lesson that follows another one. ok is false at the course's end, and after a lesson that isn't in
 // the course. Only a document's next lesson may be one that can't run. isFinished is nil for a learner who is
 // repeating lessons.
-func (c Course) Next(lessonID string, l Learner, isFinished func(lessonID string) bool) (next kit.Exercise, ok bool) {
+func (c Course) Next(lessonID string, l Learner, isFinished func(lessonID string) bool) (next Lesson, ok bool) {
 	isAfter := false
 	for _, ex := range c.Lessons() {
 		isSkipped := c.SkipsFinished && isFinished != nil && isFinished(ex.ID)

@@ -4,19 +4,18 @@ import (
 	"testing"
 
 	"redislab/exercises/course"
-	"redislab/exercises/kit"
 )
 
 // learner can run every lesson but "impossible".
 type learner struct{}
 
 func (learner) HasPassed(string, string) bool { return false }
-func (learner) CanRun(ex kit.Exercise) bool   { return ex.ID != "impossible" }
+func (learner) CanRun(ex course.Lesson) bool  { return ex.ID != "impossible" }
 
 func courseOf(ids ...string) course.Course {
-	var lessons []kit.Exercise
+	var lessons []course.Lesson
 	for _, id := range ids {
-		lessons = append(lessons, kit.Exercise{ID: id, Free: id == "playground", Steps: make([]kit.Step, 2)})
+		lessons = append(lessons, course.Lesson{ID: id, Free: id == "playground", Steps: make([]course.LessonStep, 2)})
 	}
 	return course.Of(lessons...)
 }

@@ -17,7 +17,7 @@ func (s Section) Minutes() int {
 	var sum time.Duration
 	for _, at := range s.Steps {
 		step := at.Lesson.Steps[at.Index]
-		sum += timePerStep + time.Duration(len(step.Commands))*timePerCommand
+		sum += timePerStep + time.Duration(step.CommandCount)*timePerCommand
 		if step.Question != nil {
 			sum += timePerQuestion
 		}

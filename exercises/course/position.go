@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"redislab/exercises/documents"
-	"redislab/exercises/kit"
 )
 
 // Position is a step of a course: the index of its section, and its index in that section's Steps.
@@ -50,7 +49,7 @@ func (c Course) After(p Position) (next Position, ok bool) {
 // Learner is how far somebody has got, on their backend.
 type Learner interface {
 	HasPassed(lesson, step string) bool // in any mode
-	CanRun(kit.Exercise) bool
+	CanRun(Lesson) bool
 }
 
 // IsPassed reports whether the learner has passed the step.

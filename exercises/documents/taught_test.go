@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"redislab/exercises"
 	"redislab/exercises/kit"
 	"redislab/exercises/walkthrough"
 )
@@ -16,7 +17,7 @@ func TestTasksNeedOnlyWhatWasTaught(t *testing.T) {
 	for _, route := range walkthrough.Routes() {
 		for _, lang := range kit.Langs() {
 			taught := ""
-			for _, ex := range route.Lessons() {
+			for _, ex := range exercises.Pick(exercises.All(), route.Lessons()) {
 				for _, step := range ex.Steps {
 					taught += textOf(t, ex, step, lang) + linesOf(step.Commands, step.Look)
 				}

@@ -14,13 +14,16 @@ import (
 	"redislab/lab/view"
 )
 
+// DemoID is the ID of Demo.
+const DemoID = "play/demo"
+
 // Demo returns the lesson that newcomers see first: a failover in slow motion, then a split network that loses acknowledged writes. It
 // is a lesson like any other, but the lab acts in it.
 func Demo() kit.Exercise {
 	const often = "SENTINEL DEBUG INFO-PERIOD 1000"                                     // sentinels find an old master sooner if they ask nodes for their roles every second
 	awaitFailover := expect.Await(expectFailovers(2, view.StageSwitch).In(demoTimeout)) // until the sentinels have chosen another master
 	return kit.BindTogether(lessonMarkdown, kit.Exercise{
-		ID: "play/demo", Chapter: "play", Shown: true,
+		ID: DemoID, Chapter: "play", Shown: true,
 		Needs:    []backend.Capability{backend.CanFault},
 		Topology: demoTopology,
 		Begin:    expect.Sequence(kit.Lines(kit.At("sentinel-1", often), kit.At("sentinel-2", often), kit.At("sentinel-3", often)), startProgram),

@@ -4,6 +4,7 @@ import (
 	"flag"
 	"testing"
 
+	"redislab/exercises"
 	"redislab/exercises/internal/lessontest"
 	"redislab/exercises/suite"
 	"redislab/exercises/walkthrough"
@@ -25,7 +26,7 @@ func skipRepetition(t *testing.T) {
 func TestDocuments(t *testing.T) {
 	skipRepetition(t)
 	for _, d := range walkthrough.Documents() {
-		t.Run(d.ID, func(t *testing.T) { lessontest.Run(t, d.Lessons()) })
+		t.Run(d.ID, func(t *testing.T) { lessontest.Run(t, exercises.Pick(exercises.All(), d.Lessons())) })
 	}
 }
 
@@ -35,6 +36,6 @@ func TestMainRoutes(t *testing.T) {
 		skipRepetition(t)
 	}
 	for _, d := range walkthrough.Routes() {
-		t.Run(d.ID, func(t *testing.T) { lessontest.Run(t, d.Lessons()) })
+		t.Run(d.ID, func(t *testing.T) { lessontest.Run(t, exercises.Pick(exercises.All(), d.Lessons())) })
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"redislab/exercises"
 	"redislab/exercises/documents"
 )
 
@@ -32,7 +33,7 @@ func releasedVersions(documentID, section string) (versions [][]Step) {
 		}
 		var steps []Step
 		for name := range strings.FieldsSeq(names) {
-			steps = append(steps, findStep(curriculum(), path.Dir(name), path.Base(name)))
+			steps = append(steps, findStep(exercises.Summaries(), path.Dir(name), path.Base(name)))
 		}
 		versions = append(versions, steps)
 	}

@@ -4,13 +4,13 @@ import (
 	"slices"
 	"testing"
 
-	"redislab/exercises/kit"
+	"redislab/exercises/course"
 )
 
 // passedSteps is a learner who has passed only these steps.
 type passedSteps []Step
 
-func (p passedSteps) CanRun(kit.Exercise) bool { return true }
+func (p passedSteps) CanRun(course.Lesson) bool { return true }
 
 func (p passedSteps) HasPassed(lesson, step string) bool {
 	return slices.ContainsFunc(p, func(s Step) bool { return s.Lesson.ID == lesson && s.Name() == step })

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"sync"
 
+	"redislab/exercises"
 	"redislab/exercises/course"
 	"redislab/exercises/documents"
-	"redislab/exercises/kit"
 )
 
 // Routes returns the main routes of the documents. A route has its document's ID, sections and claims, but fewer steps.
@@ -74,9 +74,9 @@ func routeLabs() map[string][]routeLab {
 func buildRoute(long Document, labs []routeLab) Document {
 	route := long
 	route.Sections, route.IsHandsOn, route.End = nil, true, course.RecapAndOffers
-	isOnRoute := func(ex *kit.Exercise) bool { return ex.Chapter == documents.ChapterID }
+	isOnRoute := func(ex *course.Lesson) bool { return ex.Chapter == documents.ChapterID }
 	for _, l := range labs {
-		lesson := findLesson(curriculum(), l.lesson)
+		lesson := findLesson(exercises.Summaries(), l.lesson)
 		for i, step := range lesson.Steps {
 			if number, ok := l.begins[step.Name]; ok {
 				s := long.Sections[long.IndexOf(number)]
@@ -95,10 +95,10 @@ func buildRoute(long Document, labs []routeLab) Document {
 }
 
 // material returns the lessons that a section has steps of, and then the others that prove its claims.
-func material(s Section) (lessons []*kit.Exercise) {
+func material(s Section) (lessons []*course.Lesson) {
 	steps := slices.Clone(s.Steps)
 	for _, claim := range s.Claims {
-		proof, _ := ProofOf(claim, curriculum()) // every claim has one
+		proof, _ := ProofOf(claim, exercises.Summaries()) // every claim has one
 		steps = append(steps, proof)
 	}
 	for _, step := range steps {

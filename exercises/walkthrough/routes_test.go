@@ -32,7 +32,7 @@ func TestRoutesAreShortAndTakeEachLabWhole(t *testing.T) {
 }
 
 func TestRoutesLoseNothing(t *testing.T) {
-	lessons := exercises.All()
+	lessons := exercises.Summaries()
 	for i, long := range walkthrough.Documents() {
 		route := walkthrough.Routes()[i]
 		if len(route.Sections) < len(long.Sections) {
@@ -49,7 +49,7 @@ func TestRoutesLoseNothing(t *testing.T) {
 				material = append(material, proof)
 			}
 			for _, step := range material {
-				isOffered := slices.ContainsFunc(s.Deeper, func(ex *kit.Exercise) bool { return ex.ID == step.Lesson.ID })
+				isOffered := slices.ContainsFunc(s.Deeper, func(ex *course.Lesson) bool { return ex.ID == step.Lesson.ID })
 				if !isOffered && !step.IsPassed(finisher) {
 					t.Errorf("%s, section %s neither takes nor offers %s/%s", route.ID, s.Number, step.Lesson.ID, step.Name())
 				}
@@ -71,7 +71,7 @@ func whoPassed(sections ...walkthrough.Section) (l learner) {
 }
 
 func TestMinutes(t *testing.T) {
-	ex := &kit.Exercise{Steps: []kit.Step{{Question: &kit.Question{}}, {Commands: make([]kit.Cmd, 2)}}}
+	ex := &course.Lesson{Steps: []course.LessonStep{{Question: &kit.Question{}}, {CommandCount: 2}}}
 	s := walkthrough.Section{Steps: []walkthrough.Step{{Lesson: ex}, {Lesson: ex, Index: 1}}}
 	if got := s.Minutes(); got != 4 {
 		t.Errorf("two steps, a question and two commands take %d minutes, want 4", got)

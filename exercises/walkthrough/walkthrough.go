@@ -38,8 +38,6 @@ type (
 // Documents returns the walkthroughs in order. All callers share the result, and must not change it.
 func Documents() []Document { return builtDocuments() }
 
-var curriculum = sync.OnceValue(exercises.All)
-
 var builtDocuments = sync.OnceValue(func() (all []Document) {
 	for _, d := range outlinedDocuments() {
 		d.Sections = slices.DeleteFunc(slices.Clone(d.Sections), isOnlyOnRoute)
@@ -53,7 +51,7 @@ func isOnlyOnRoute(s Section) bool { return len(s.Claims) == 0 }
 
 var outlinedDocuments = sync.OnceValue(func() (all []Document) {
 	for _, o := range outlines() {
-		all = append(all, o.build(curriculum()))
+		all = append(all, o.build(exercises.Summaries()))
 	}
 	return all
 })
@@ -62,13 +60,13 @@ var outlinedDocuments = sync.OnceValue(func() (all []Document) {
 func Find(id string) (Document, bool) { return course.Find(Documents(), id) }
 
 // findLesson returns a lesson that this package names, and that therefore exists.
-func findLesson(lessons []kit.Exercise, id string) *kit.Exercise {
-	return &lessons[slices.IndexFunc(lessons, func(ex kit.Exercise) bool { return ex.ID == id })]
+func findLesson(lessons []course.Lesson, id string) *course.Lesson {
+	return &lessons[course.IndexOfLesson(lessons, id)]
 }
 
-func findStep(lessons []kit.Exercise, lessonID, name string) Step {
+func findStep(lessons []course.Lesson, lessonID, name string) Step {
 	lesson := findLesson(lessons, lessonID)
-	return Step{Lesson: lesson, Index: slices.IndexFunc(lesson.Steps, func(st kit.Step) bool { return st.Name == name })}
+	return Step{Lesson: lesson, Index: lesson.StepIndex(name)}
 }
 
 // outline is a document as the table in outlines.go describes it.
@@ -89,20 +87,21 @@ type sectionOutline struct {
 // each lesson from its first step on.
 type stretch struct{ lesson, lastStep string }
 
-func (o outline) build(lessons []kit.Exercise) Document {
-	texts := kit.Exercise{ID: o.id}
-	for _, s := range o.sections {
-		texts.Steps = append(texts.Steps, kit.Step{Name: s.number})
-	}
-	texts = kit.Bind(sectionMarkdown, texts)[0]
-	en, _ := texts.Page(kit.En) // a test checks that no text is missing
-	zh, _ := texts.Page(kit.Zh)
+// texts returns the document's titles and summaries. A test checks that none is missing, so errors can be ignored.
+func (o outline) texts(l kit.Lang) kit.Page {
+	text, _ := sectionMarkdown.ReadFile(kit.ProseFile(o.id, l))
+	page, _ := kit.ParsePage(string(text), l)
+	return page
+}
 
-	d := Document{ID: o.id, Title: texts.Title, Summary: texts.Summary, IsHandsOn: o.isHandsOn, IsDocument: true}
+func (o outline) build(lessons []course.Lesson) Document {
+	en, zh := o.texts(kit.En), o.texts(kit.Zh)
+	d := Document{ID: o.id, IsHandsOn: o.isHandsOn, IsDocument: true}
+	d.Title, d.Summary = kit.T(en.Title, zh.Title), kit.T(en.Summary, zh.Summary)
 	stepsTaken := map[string]int{} // by lesson
 	lastSteps := o.lastStepsBySection(lessons)
 	for i, s := range o.sections {
-		section := Section{Number: s.number, Title: texts.Steps[i].Title}
+		section := Section{Number: s.number, Title: kit.T(en.Steps[s.number].Title, zh.Steps[s.number].Title)}
 		section.Summary = kit.T(en.Steps[s.number].Body, zh.Steps[s.number].Body)
 		for claim := s.firstClaim; claim <= s.lastClaim; claim++ {
 			section.Claims = append(section.Claims, claim)
@@ -120,7 +119,7 @@ func (o outline) build(lessons []kit.Exercise) Document {
 
 // lastStepsBySection is lastSteps for all sections. The last section that takes a lesson for its claims takes it to
 // the end, since a lesson often comes to its point after the step that proves a claim.
-func (o outline) lastStepsBySection(lessons []kit.Exercise) [][]Step {
+func (o outline) lastStepsBySection(lessons []course.Lesson) [][]Step {
 	all, isContinued := make([][]Step, len(o.sections)), map[string]bool{}
 	for i, s := range slices.Backward(o.sections) {
 		all[i] = s.lastSteps(lessons)
@@ -135,7 +134,7 @@ func (o outline) lastStepsBySection(lessons []kit.Exercise) [][]Step {
 }
 
 // lastSteps returns the last step of each lesson that the section takes.
-func (s sectionOutline) lastSteps(lessons []kit.Exercise) (last []Step) {
+func (s sectionOutline) lastSteps(lessons []course.Lesson) (last []Step) {
 	for _, part := range s.stretches {
 		last = append(last, findStep(lessons, part.lesson, part.lastStep))
 	}
@@ -156,12 +155,12 @@ func (s sectionOutline) lastSteps(lessons []kit.Exercise) (last []Step) {
 
 // inTeachingOrder keeps the chapters in the order of their first steps. Within a chapter, it puts the lessons in the
 // curriculum's order, since later ones build on earlier ones.
-func inTeachingOrder(steps []Step, lessons []kit.Exercise) []Step {
+func inTeachingOrder(steps []Step, lessons []course.Lesson) []Step {
 	chapterPlace := func(st Step) int {
 		return slices.IndexFunc(steps, func(o Step) bool { return o.Lesson.Chapter == st.Lesson.Chapter })
 	}
 	lessonPlace := func(st Step) int {
-		return slices.IndexFunc(lessons, func(ex kit.Exercise) bool { return ex.ID == st.Lesson.ID })
+		return course.IndexOfLesson(lessons, st.Lesson.ID)
 	}
 	return slices.SortedFunc(slices.Values(steps), func(a, b Step) int {
 		return cmp.Or(chapterPlace(a)-chapterPlace(b), lessonPlace(a)-lessonPlace(b))
@@ -170,15 +169,14 @@ func inTeachingOrder(steps []Step, lessons []kit.Exercise) []Step {
 
 // ProofOf returns the step whose checks prove or disprove a claim, in the lesson that lists the claim among its Items.
 // Of several such steps it returns the first that asks for a prediction, or else the first.
-func ProofOf(claim int, lessons []kit.Exercise) (proof Step, ok bool) {
-	home := slices.IndexFunc(lessons, func(ex kit.Exercise) bool { return slices.Contains(ex.Items, claim) })
+func ProofOf(claim int, lessons []course.Lesson) (proof Step, ok bool) {
+	home := slices.IndexFunc(lessons, func(ex course.Lesson) bool { return slices.Contains(ex.Items, claim) })
 	if home < 0 {
 		return Step{}, false
 	}
-	provesClaim := func(c kit.Check) bool { return slices.Contains(c.Items, claim) }
 	for i, step := range lessons[home].Steps {
 		switch {
-		case !slices.ContainsFunc(step.Checks, provesClaim):
+		case !slices.Contains(step.Claims, claim):
 		case step.Question != nil:
 			return Step{Lesson: &lessons[home], Index: i}, true
 		case !ok:

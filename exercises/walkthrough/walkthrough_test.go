@@ -69,7 +69,7 @@ func TestLessonsAreReadFromTheirFirstStep(t *testing.T) {
 }
 
 func TestOtherDocumentsProveEachClaimByTheEndOfItsSection(t *testing.T) {
-	lessons := exercises.All()
+	lessons := exercises.Summaries()
 	for _, d := range walkthrough.Documents()[2:] {
 		for i, s := range d.Sections {
 			taken := stepsByLesson(d.Sections[:i+1])
@@ -109,7 +109,7 @@ func TestALegCrossesSectionsButNotLessons(t *testing.T) {
 type learner []string
 
 func (l learner) HasPassed(lesson, step string) bool { return slices.Contains(l, lesson+" "+step) }
-func (l learner) CanRun(ex kit.Exercise) bool        { return !slices.Contains(l, ex.ID) }
+func (l learner) CanRun(ex course.Lesson) bool       { return !slices.Contains(l, ex.ID) }
 
 func TestWhereALearnerGoesOn(t *testing.T) {
 	d, _ := walkthrough.Find("document-1")

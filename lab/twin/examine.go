@@ -11,8 +11,8 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/lab"
 	"redislab/lab/base/lists"
+	"redislab/lab/commands"
 	"redislab/lab/evidence"
 	"redislab/lab/say"
 	"redislab/lab/verdict"
@@ -321,7 +321,7 @@ func (e *examiner) failureOf(t trial, timing Timing) (Failure, error) {
 	if f.IsBack {
 		limit = max(limit, 2*f.Outage)
 	}
-	f.Scenario = lab.Scenario{End: p.End, Expect: []string{fmt.Sprint("expect outage under ", limit)}}
+	f.Scenario = commands.Scenario{End: p.End, Expect: []string{fmt.Sprint("expect outage under ", limit)}}
 	if f.LosesData() && f.Lost > 0 {
 		f.Scenario.Expect = append(f.Scenario.Expect, "expect no lost writes")
 	}

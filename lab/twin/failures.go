@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"redislab/lab"
 	"redislab/lab/base/lists"
 	"redislab/lab/commands"
 	"redislab/lab/evidence"
@@ -47,7 +46,7 @@ type Failure struct {
 	Verdict  verdict.Verdict    `json:"verdict"`
 	Causes   []evidence.Finding `json:"causes,omitempty"`   // of a bad outcome, as package evidence finds them in the twin
 	Unsynced []string           `json:"unsynced,omitempty"` // the nodes that didn't get back in sync after a restart
-	Scenario lab.Scenario       `json:"-"`
+	Scenario commands.Scenario  `json:"-"`
 	File     string             `json:"scenario,omitempty"` // set by Report.Save
 
 	Unmodelled []string `json:"unmodelled,omitempty"`   // the keys because of which it is not judged

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"redislab/lab"
-	"redislab/lab/commands"
 	"redislab/lab/proc"
 	"redislab/lab/twin"
 	"redislab/node/testkit/testset"
@@ -47,13 +46,13 @@ func TestAgreesWithRealRedis(t *testing.T) {
 }
 
 func compareWithRedis(t *testing.T, f twin.Failure) {
-	topology, err := f.Scenario.Topology()
+	topology, err := lab.Scenario(f.Scenario).Topology()
 	check(t, err)
 	b, err := proc.Redis()
 	check(t, err)
 	l := lab.Run(t, topology, b)
 	f.Scenario.End += 2 * time.Second
-	check(t, commands.Scenario(f.Scenario).PlayLines(t.Context(), l.Parts().Commands, nil))
+	check(t, f.Scenario.PlayLines(t.Context(), l.Parts().Commands, nil))
 	load := l.WriteLoad()
 	got := twin.Outcome{IsBack: load.Without == 0, Outage: load.Longest.Round(100 * time.Millisecond), Lost: -1}
 	if count := l.CountWrites(t.Context()); count.Err == nil {

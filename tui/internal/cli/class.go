@@ -14,6 +14,7 @@ import (
 	"strings"
 	"sync"
 
+	"redislab/exercises"
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
 	"redislab/lab/backend"
@@ -37,7 +38,7 @@ type classroom struct {
 	classFlags
 	login             serve.Credentials
 	plan              plan.Plan
-	course            plan.Course   // as it was when the class began
+	course            classCourse   // as it was when the class began
 	lastValidChapters []kit.Chapter // the teacher's own lessons at that time
 	roster            *roster.Roster
 	memoryBudget      *inproc.Budget
@@ -78,8 +79,9 @@ func newClassroom(f classFlags) (c *classroom, err error) {
 	if err != nil {
 		return nil, err
 	}
-	c.lastValidChapters, c.roster = all[len(all)-len(c.lessonDirs):], roster.New(all, f.stuckAfter)
-	if c.course, err = c.plan.BuildCourse(all, len(c.lessonDirs)); err != nil {
+	c.lastValidChapters = all[len(all)-len(c.lessonDirs):]
+	c.roster = roster.New(exercises.SummarizeChapters(all...), f.stuckAfter)
+	if c.course, err = c.buildCourse(all); err != nil {
 		return nil, asUsageError(err)
 	}
 	if c.stateDir, err = state.Dir(f.stateDir, os.Getenv); err != nil {
@@ -211,9 +213,10 @@ func (c *classroom) openStudentProgram(student string, theme *widget.Theme) (ser
 		return serve.Program{}, err
 	}
 	course := c.reloadCourse()
+	cfg.Lessons = course.lessons
 	cfg.Chapters, cfg.HiddenChapters, cfg.HasClassPlan, cfg.FirstLessonID = course.Listed, course.Hidden, course.HasClassPlan, course.FirstLessonID
 	if course.FirstLessonID == plan.Demo {
-		cfg.FirstLessonID = play.Demo().ID
+		cfg.FirstLessonID = play.DemoID
 	}
 	cfg.ShowStartScreen = cfg.ShowStartScreen && !course.HasClassPlan && course.FirstLessonID == "" && len(c.lessonDirs) == 0
 	if _, again := c.joinedStudents.LoadOrStore(student, true); !again { // afterwards, the student's own choices count
@@ -253,13 +256,24 @@ func (c *classroom) memoryOf(student string) int64 {
 	return 0
 }
 
+// classCourse is a plan's course with the lessons that it was built from.
+type classCourse struct {
+	plan.Course
+	lessons []kit.Exercise
+}
+
+func (c *classroom) buildCourse(all []kit.Chapter) (classCourse, error) {
+	planned, err := c.plan.BuildCourse(exercises.SummarizeChapters(all...), len(c.lessonDirs))
+	return classCourse{planned, exercises.LessonsOf(all...)}, err
+}
+
 // reloadCourse reads the teacher's lessons again. The teacher may be editing one, which must not lock students out.
-func (c *classroom) reloadCourse() plan.Course {
+func (c *classroom) reloadCourse() classCourse {
 	if len(c.lessonDirs) == 0 {
 		return c.course
 	}
 	if all, err := c.chapters(); err == nil {
-		if course, err := c.plan.BuildCourse(all, len(c.lessonDirs)); err == nil {
+		if course, err := c.buildCourse(all); err == nil {
 			return course
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"redislab/exercises"
 	"redislab/exercises/kit"
 	"redislab/tui/internal/saved/state"
 	"redislab/tui/internal/ui/i18n"
@@ -40,7 +41,7 @@ func (c *classroom) welcomeLines(lang kit.Lang) (lines []string) {
 	}
 	if c.course.HasClassPlan {
 		var ids []string
-		for _, ex := range c.course.Listed[0].Lessons {
+		for _, ex := range exercises.Pick(c.course.lessons, c.course.Listed[0].Lessons) {
 			if len(c.capabilities.Missing(ex.Needs...)) > 0 || kit.WrongVersion(ex, c.capabilities) != nil {
 				add(i18n.ClassLessonExcluded.In(lang), ex.ID)
 				continue

@@ -254,7 +254,7 @@ func (s searchFlags) run(ctx context.Context, settings explore.Settings, lang sa
 	return r, err
 }
 
-// searchFromScreen implements page.FaultSearcher.
+// searchFromScreen implements lesson.FaultSearcher.
 func searchFromScreen(ctx context.Context, t lab.Topology, b explore.Budget, lang say.Lang, progress func(explore.Report)) (explore.Report, error) {
 	text, exact := t.Describe()
 	if !exact {

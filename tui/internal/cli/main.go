@@ -170,7 +170,7 @@ func (s *settings) acceptLessonArg(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	found, err := headless.MatchLessons(all, args)
+	found, err := headless.MatchLessons(exercises.SummarizeChapters(all...), args)
 	_, isDocument := walkthrough.Find(args[0])
 	_, isCourse := course.Find(exercises.Courses(), args[0])
 	switch {

@@ -217,7 +217,8 @@ func newAppConfigOn(chosen backendChoice, s settings) (app.Config, *session.Regi
 	}
 	cfg = app.Config{
 		Lang: lang, Backend: s.backend, ServerVersion: caps.Server,
-		Chapters: all, Claims: exercises.Items(), Store: learnerStore{store.Store},
+		Lessons: exercises.LessonsOf(all...), Chapters: exercises.SummarizeChapters(all...),
+		Claims: exercises.Items(), Store: learnerStore{store.Store},
 	}
 	cfg.Demo, cfg.ShowStartScreen = play.Demo(), s.openLessonID == "" || s.openCourseID != ""
 	cfg.WhyUnsaved, cfg.Seed = store.whyUnsaved, taskSeed()

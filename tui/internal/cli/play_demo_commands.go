@@ -255,8 +255,8 @@ func (s *settings) lessonsOf(words []string) ([]kit.Exercise, []play.Script, err
 	if err != nil {
 		return nil, nil, err
 	}
-	lessons, err := headless.MatchLessons(all, names)
-	return lessons, scenarios, asUsageError(err)
+	found, err := headless.MatchLessons(exercises.SummarizeChapters(all...), names)
+	return exercises.Pick(exercises.LessonsOf(all...), found), scenarios, asUsageError(err)
 }
 
 // isFolder reports whether a folder of this name exists. In the source folder of a chapter, a chapter's name can

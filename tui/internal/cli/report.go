@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"redislab/exercises"
 	"redislab/exercises/play"
 	"redislab/lab/base/output"
 	"redislab/lab/say"
@@ -136,5 +137,5 @@ func (s *settings) buildReport(dirs []string, warn func(say.Text)) (r report.Rep
 	for _, w := range warnings {
 		warn(say.Textf("%v", "%v", w))
 	}
-	return report.New(students, all, lang), err
+	return report.New(students, exercises.SummarizeChapters(all...), lang), err
 }

@@ -10,14 +10,14 @@ import (
 // LearnerStatus says where a learner is and what stands in the way, for a teacher.
 type LearnerStatus struct {
 	Lang        kit.Lang
-	Lesson      kit.Exercise // without an ID if none is open
+	Lesson      course.Lesson // without an ID if none is open
 	Step        int
 	FailedCheck kit.Text // the first check that has failed; it may have placeholders
 	TyposInARow int      // how many commands in a row were not understood
 	StartErr    error    // why the lab did not start
 
 	// Task is the lesson's task while the learner is at it, and nil before. Step is then the step before the task.
-	Task *kit.Step
+	Task *course.LessonStep
 
 	// On a main route, the learner sees these in place of the lesson's title and Step. Section is nil elsewhere.
 	Section       *course.Section

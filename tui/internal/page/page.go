@@ -6,8 +6,8 @@
 //	list := curriculum.New(c, chapters, store)
 //
 // The terminal program is a stack of pages, which package app owns. The list of lessons is always the lowest. Above it
-// may lie the start screen, a document's sections and a lesson, which a [Visit] opens. Keys and the mouse reach only
-// the top page. The size, the language and all other messages reach every page.
+// may lie the start screen, a document's sections and a lesson, which a lesson.Visit opens. Keys and the mouse reach
+// only the top page. The size, the language and all other messages reach every page.
 //
 // # Adding a page
 //
@@ -20,7 +20,6 @@
 package page
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -29,9 +28,6 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises/kit"
-	"redislab/lab"
-	"redislab/lab/explore"
-	"redislab/lab/say"
 	"redislab/tui/internal/ui/i18n"
 	"redislab/tui/internal/ui/widget"
 )
@@ -52,25 +48,22 @@ type Common struct {
 	Markdown       *widget.Markdown
 	Lang           i18n.Lang
 	Mode           kit.Mode
-	MustAskMode    bool          // the learner has not chosen Mode yet
-	LeavingQuits   bool          // the command line has opened the top page, so the program ends with it
-	HasClassPlan   bool          // a teacher has chosen the lessons, so there is no start screen
-	Backend        string        // name, for the header
-	ServerVersion  string        // the real server: "Valkey 8.0.1"; "" for our nodes
-	CanKeepRunning bool          // the lab may keep running when the program's screen closes
-	CanWatch       bool          // the learner may look at this machine's own Redis processes
-	CanPractice    bool          // the learner may run their own Go code on this machine
-	IsGuest        bool          // the learner has no access to the machine apart from this program
-	Container      string        // the container that the nodes run in, as docker exec calls it; "" for none
-	SearchFaults   FaultSearcher // nil where learners may not search
-	Seed           uint          // draws the first fault of a diagnosis
+	MustAskMode    bool   // the learner has not chosen Mode yet
+	LeavingQuits   bool   // the command line has opened the top page, so the program ends with it
+	HasClassPlan   bool   // a teacher has chosen the lessons, so there is no start screen
+	Backend        string // name, for the header
+	ServerVersion  string // the real server: "Valkey 8.0.1"; "" for our nodes
+	CanKeepRunning bool   // the lab may keep running when the program's screen closes
+	CanWatch       bool   // the learner may look at this machine's own Redis processes
+	CanSearch      bool   // the learner may have the lab search for faults
+	CanPractice    bool   // the learner may run their own Go code on this machine
+	IsGuest        bool   // the learner has no access to the machine apart from this program
+	Container      string // the container that the nodes run in, as docker exec calls it; "" for none
+	Seed           uint   // draws the first fault of a diagnosis
 	// WrapWaitingCmd wraps commands that wait for time to pass or for news. Tests drop such commands, so that they don't
 	// have to wait.
 	WrapWaitingCmd func(tea.Cmd) tea.Cmd
 }
-
-// FaultSearcher searches a topology for faults that lose a write of the lab's own program. It calls progress after each schedule.
-type FaultSearcher func(ctx context.Context, t lab.Topology, b explore.Budget, lang say.Lang, progress func(explore.Report)) (explore.Report, error)
 
 // NewCommon returns a Common for a language, with the smallest size and mode Watch.
 func NewCommon(t *widget.Theme, l i18n.Lang) *Common {

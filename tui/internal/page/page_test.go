@@ -8,7 +8,6 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"redislab/exercises/course"
 	"redislab/exercises/kit"
 	"redislab/tui/internal/page"
 	"redislab/tui/internal/testkit/golden"
@@ -100,21 +99,15 @@ func TestKeyMap(t *testing.T) {
 	}
 }
 
-func TestModeAndBackendOfALesson(t *testing.T) {
-	for _, c := range []struct {
-		common page.Common
-		course course.Course
-		mode   kit.Mode
-		label  string
-	}{
-		{page.Common{Backend: "inproc"}, course.Course{}, kit.Goal, ""},
-		{page.Common{Backend: "proc"}, course.Course{IsHandsOn: true}, kit.Do, "proc"},
-		{page.Common{Backend: "redis", ServerVersion: "Valkey 9"}, course.Course{IsScene: true}, kit.Watch, "Valkey 9"},
-		{page.Common{Backend: "docker", ServerVersion: "Valkey 9"}, course.Course{}, kit.Goal, "docker (Valkey 9)"},
+func TestBackendLabel(t *testing.T) {
+	for want, common := range map[string]page.Common{
+		"":                  {Backend: "inproc"},
+		"proc":              {Backend: "proc"},
+		"Valkey 9":          {Backend: "redis", ServerVersion: "Valkey 9"},
+		"docker (Valkey 9)": {Backend: "docker", ServerVersion: "Valkey 9"},
 	} {
-		mode, label := page.Visit{Course: c.course}.Mode(kit.Goal), c.common.BackendLabel()
-		if mode != c.mode || label != c.label {
-			t.Errorf("mode, label = %s, %q; want %s, %q", mode, label, c.mode, c.label)
+		if got := common.BackendLabel(); got != want {
+			t.Errorf("label = %q, want %q", got, want)
 		}
 	}
 }

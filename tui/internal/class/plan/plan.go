@@ -1,7 +1,7 @@
 // Package plan describes the plan for a class: the lessons and their order, where students start, the mode and the language.
 //
 //	p, err := plan.Read("week-3.txt")
-//	course, err := p.BuildCourse(chapters, own)
+//	c, err := p.BuildCourse(chapters, own)
 package plan
 
 import (
@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"redislab/exercises/course"
 	"redislab/exercises/kit"
 	"redislab/lab/base/textfile"
 	"redislab/lab/say"
@@ -114,13 +115,13 @@ func (p *Plan) Set(setting, value, where string) (err error) {
 
 // Course is the lessons as a student's program gets them.
 type Course struct {
-	Listed, Hidden []kit.Chapter
+	Listed, Hidden []course.Chapter
 	HasClassPlan   bool   // the first listed chapter is the plan
 	FirstLessonID  string // the ID of a lesson, Demo, or ""
 }
 
 // BuildCourse applies the plan to all chapters, of which the last own are the teacher's. These come first, unless the plan gives them a place.
-func (p Plan) BuildCourse(all []kit.Chapter, own int) (c Course, err error) {
+func (p Plan) BuildCourse(all []course.Chapter, own int) (c Course, err error) {
 	builtIn, owned := all[:len(all)-own], all[len(all)-own:]
 	c.Listed = slices.Concat(owned, builtIn)
 	if c.HasClassPlan = len(p.Lessons) > 0; c.HasClassPlan {
@@ -128,9 +129,10 @@ func (p Plan) BuildCourse(all []kit.Chapter, own int) (c Course, err error) {
 		if err != nil {
 			return c, err
 		}
-		c.Listed = []kit.Chapter{first}
+		c.Listed = []course.Chapter{first}
+		isPlanned := func(ex course.Lesson) bool { return containsLesson(first, ex) }
 		for _, ch := range slices.Concat(owned, builtIn) {
-			ch.Lessons = slices.DeleteFunc(slices.Clone(ch.Lessons), func(ex kit.Exercise) bool { return containsLesson(first, ex) })
+			ch.Lessons = slices.DeleteFunc(slices.Clone(ch.Lessons), isPlanned)
 			switch {
 			case len(ch.Lessons) == 0:
 			case p.ListOtherLessons || ch.Lessons[0].Free:
@@ -147,16 +149,17 @@ func (p Plan) BuildCourse(all []kit.Chapter, own int) (c Course, err error) {
 	if err != nil {
 		return c, err
 	}
-	if c.FirstLessonID = found[0].ID; !slices.ContainsFunc(c.Listed, func(ch kit.Chapter) bool { return containsLesson(ch, found[0]) }) {
+	c.FirstLessonID = found[0].ID
+	if course.IndexOfLesson(course.LessonsOf(c.Listed...), c.FirstLessonID) < 0 {
 		return c, say.Errorf("%s: the class begins at %s, which is not among its lessons: add it", "%s：起点 %s 不在计划的课程里，请把它加进去", p.FirstLesson.Source, c.FirstLessonID)
 	}
 	return c, nil
 }
 
 // plannedChapter returns the plan's lessons.
-func (p Plan) plannedChapter(all, owned []kit.Chapter) (kit.Chapter, error) {
+func (p Plan) plannedChapter(all, owned []course.Chapter) (course.Chapter, error) {
 	title := kit.T(cmp.Or(p.Title, "Today's lessons"), cmp.Or(p.Title, "今天的课程"))
-	ch := kit.Chapter{ID: "plan", Title: title}
+	ch := course.Chapter{ID: "plan", Title: title}
 	for _, name := range p.Lessons {
 		found, err := name.resolve(all)
 		if err != nil {
@@ -170,7 +173,7 @@ func (p Plan) plannedChapter(all, owned []kit.Chapter) (kit.Chapter, error) {
 		}
 	}
 	for _, o := range slices.Backward(owned) {
-		if !slices.ContainsFunc(o.Lessons, func(ex kit.Exercise) bool { return containsLesson(ch, ex) }) {
+		if !slices.ContainsFunc(o.Lessons, func(ex course.Lesson) bool { return containsLesson(ch, ex) }) {
 			ch.Lessons = slices.Concat(o.Lessons, ch.Lessons)
 		}
 	}
@@ -180,7 +183,7 @@ func (p Plan) plannedChapter(all, owned []kit.Chapter) (kit.Chapter, error) {
 	return ch, nil
 }
 
-func (n LessonRef) resolve(all []kit.Chapter) ([]kit.Exercise, error) {
+func (n LessonRef) resolve(all []course.Chapter) ([]course.Lesson, error) {
 	found, err := headless.MatchLessons(all, []string{n.Name})
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", n.Source, err)
@@ -188,6 +191,6 @@ func (n LessonRef) resolve(all []kit.Chapter) ([]kit.Exercise, error) {
 	return found, nil
 }
 
-func containsLesson(ch kit.Chapter, ex kit.Exercise) bool {
-	return slices.ContainsFunc(ch.Lessons, func(in kit.Exercise) bool { return in.ID == ex.ID })
+func containsLesson(ch course.Chapter, ex course.Lesson) bool {
+	return course.IndexOfLesson(ch.Lessons, ex.ID) >= 0
 }

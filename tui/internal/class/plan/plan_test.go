@@ -8,14 +8,16 @@ import (
 	"testing"
 
 	"redislab/exercises"
+	"redislab/exercises/course"
 	"redislab/exercises/kit"
-	"redislab/exercises/play"
 	"redislab/tui/internal/class/plan"
 )
 
 func TestPlans(t *testing.T) {
-	all := append([]kit.Chapter{play.Chapter()}, exercises.Chapters()...)
-	all = append(all, kit.Chapter{ID: "course", Title: kit.T("Mine", ""), Lessons: []kit.Exercise{{ID: "course/one"}, {ID: "course/two"}}})
+	playgrounds := course.Chapter{ID: "play", Lessons: []course.Lesson{{ID: "play/single", Free: true}}}
+	all := append([]course.Chapter{playgrounds}, exercises.ChapterSummaries()...)
+	own := []course.Lesson{{ID: "course/one"}, {ID: "course/two"}}
+	all = append(all, course.Chapter{ID: "course", Title: kit.T("Mine", ""), Lessons: own})
 	dir := t.TempDir()
 	describe := func(text string) string {
 		file := filepath.Join(dir, "plan.txt")

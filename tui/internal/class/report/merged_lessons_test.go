@@ -48,7 +48,7 @@ func TestMergedLessonsLoseNothing(t *testing.T) {
 			t.Fatal(err)
 		}
 		lang := kit.En
-		row := report.New(students, exercises.Chapters(), lang).Tables[0].Rows[0]
+		row := report.New(students, exercises.ChapterSummaries(), lang).Tables[0].Rows[0]
 		if right := fmt.Sprintf(i18n.ReportRatioFmt.In(lang), c.want, c.want); row[1] != strconv.Itoa(c.want) || row[2] != right {
 			t.Errorf("%s: %s steps and %s predictions, want %d and %s", name, row[1], row[2], c.want, right)
 		}

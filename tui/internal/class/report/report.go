@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"redislab/exercises"
+	"redislab/exercises/course"
 	"redislab/exercises/kit"
 	"redislab/tui/internal/saved/state"
 	"redislab/tui/internal/ui/i18n"
@@ -33,8 +33,8 @@ type Report struct {
 const maxRows = 10
 
 // New returns the report. chapters provides the titles and questions of the lessons.
-func New(students []Student, chapters []kit.Chapter, lang kit.Lang) Report {
-	r := builder{lang, map[string]kit.Exercise{}}
+func New(students []Student, chapters []course.Chapter, lang kit.Lang) Report {
+	r := builder{lang, map[string]course.Lesson{}}
 	for _, ch := range chapters {
 		for _, ex := range ch.Lessons {
 			r.lessons[ex.ID] = ex
@@ -92,7 +92,7 @@ func (r Report) OnlyTable(table string) Report {
 // builder creates tables in one language.
 type builder struct {
 	lang    kit.Lang
-	lessons map[string]kit.Exercise
+	lessons map[string]course.Lesson
 }
 
 // classTable returns the table with one row per student.
@@ -230,9 +230,9 @@ func topSteps(steps []*stepStats, count func(*stepStats) int) []*stepStats {
 
 // findStep returns the step in the curriculum, or nil if it is not there, for example because the
 // lesson is someone's own.
-func (r builder) findStep(s *stepStats) *kit.Step {
+func (r builder) findStep(s *stepStats) *course.LessonStep {
 	ex := r.lessons[s.lesson]
-	if i := slices.IndexFunc(ex.Steps, func(st kit.Step) bool { return st.Name == s.step }); i >= 0 {
+	if i := ex.StepIndex(s.step); i >= 0 {
 		return &ex.Steps[i]
 	}
 	return nil
@@ -241,7 +241,7 @@ func (r builder) findStep(s *stepStats) *kit.Step {
 // stepPosition says how far into its lesson an attempt is.
 func (r builder) stepPosition(a state.Attempt) string {
 	steps := r.lessons[a.Lesson].Steps
-	switch n := 1 + slices.IndexFunc(steps, func(st kit.Step) bool { return st.Name == a.Step }); {
+	switch n := 1 + r.lessons[a.Lesson].StepIndex(a.Step); {
 	case a.IsTask: // its lesson was finished before it
 		return i18n.ReportFinished.In(r.lang)
 	case n == 0:
@@ -255,7 +255,7 @@ func (r builder) stepPosition(a state.Attempt) string {
 
 // plainText returns a lesson's text without placeholders and Markdown's marks.
 func (r builder) plainText(lesson string, t kit.Text) string {
-	return strings.ReplaceAll(exercises.ExpandWithoutRun(r.lessons[lesson], t.In(r.lang)), "`", "")
+	return strings.ReplaceAll(r.lessons[lesson].Expand(t.In(r.lang)), "`", "")
 }
 
 func (r builder) stepTitle(s *stepStats) string {

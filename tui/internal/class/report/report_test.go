@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"redislab/exercises/course"
 	"redislab/exercises/kit"
 	"redislab/tui/internal/class/report"
 	"redislab/tui/internal/saved/state"
@@ -40,9 +41,10 @@ func classFolder(t *testing.T) string {
 	return dir
 }
 
-func chapters() []kit.Chapter {
+func chapters() []course.Chapter {
 	q := &kit.Question{Text: kit.T("Who has it?", "谁有？"), Choices: []kit.Choice{{Key: "master", Text: kit.T("the master", "主节点")}, {Key: "both", Text: kit.T("both", "都有")}}}
-	return []kit.Chapter{{Lessons: []kit.Exercise{{ID: "c/copy", Steps: []kit.Step{{Name: "write", Title: kit.T("Write", "写入"), Question: q}}}}}}
+	steps := []course.LessonStep{{Name: "write", Title: kit.T("Write", "写入"), Question: q}}
+	return []course.Chapter{{Lessons: []course.Lesson{{ID: "c/copy", Steps: steps}}}}
 }
 
 func TestReport(t *testing.T) {
@@ -180,8 +182,9 @@ func TestTasksHaveTheirOwnTableAndChangeNoTotal(t *testing.T) {
 	task := state.Attempt{Lesson: "c/copy", Step: "wrong-port", IsTask: true, Failed: 5, Hints: 2, Seconds: 600}
 	solved := task
 	solved.Passed, solved.Result = true, state.WithHints
-	chapters := []kit.Chapter{{Lessons: []kit.Exercise{{
-		ID: "c/copy", Steps: []kit.Step{{Name: "write"}}, Tasks: []kit.Step{{Title: kit.T("Repair it", "修复")}},
+	chapters := []course.Chapter{{Lessons: []course.Lesson{{
+		ID: "c/copy", Steps: []course.LessonStep{{Name: "write"}},
+		Tasks: []course.LessonStep{{Title: kit.T("Repair it", "修复")}},
 	}}}}
 	reportOf := func(attempts ...state.Attempt) report.Report {
 		return report.New([]report.Student{{Name: "anna", Attempts: append(steps[:1:1], attempts...)}}, chapters, kit.En)

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"redislab/exercises"
+	"redislab/exercises/course"
 	"redislab/exercises/kit"
 	"redislab/lab/say"
 	"redislab/tui/internal/ui/i18n"
@@ -130,7 +130,7 @@ func (r *Roster) studentRow(name string, s *student, lang kit.Lang) Row {
 // countPredictions counts the predictions of a step. It has no votes if the step's question is unknown.
 func (r *Roster) countPredictions(at stepRef, lang kit.Lang) (p PredictionPoll) {
 	ex := r.lessons[at.lesson]
-	step := slices.IndexFunc(ex.Steps, func(s kit.Step) bool { return s.Name == at.step && s.Question != nil })
+	step := slices.IndexFunc(ex.Steps, func(s course.LessonStep) bool { return s.Name == at.step && s.Question != nil })
 	if step < 0 {
 		return p
 	}
@@ -151,6 +151,6 @@ func (r *Roster) countPredictions(at stepRef, lang kit.Lang) (p PredictionPoll) 
 }
 
 // plainText returns a lesson's text without placeholders and Markdown's marks.
-func plainText(ex kit.Exercise, t kit.Text, lang kit.Lang) string {
-	return strings.ReplaceAll(exercises.ExpandWithoutRun(ex, t.In(lang)), "`", "")
+func plainText(ex course.Lesson, t kit.Text, lang kit.Lang) string {
+	return strings.ReplaceAll(ex.Expand(t.In(lang)), "`", "")
 }

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"redislab/exercises/course"
 	"redislab/exercises/kit"
 	"redislab/lab/say"
 	"redislab/tui/internal/page"
@@ -23,7 +24,7 @@ type Roster struct {
 	stuckAfter time.Duration
 
 	mu             sync.Mutex
-	lessons        map[string]kit.Exercise
+	lessons        map[string]course.Lesson
 	students       map[string]*student
 	predictedSteps []stepRef      // the steps with predictions, in the order of their first one
 	loginProblems  []LoginProblem // the oldest first
@@ -72,8 +73,9 @@ type stepStats struct {
 }
 
 // New returns a roster without students. A student who makes no progress for patience counts as stuck.
-func New(chapters []kit.Chapter, timeout time.Duration) *Roster {
-	r := &Roster{stuckAfter: timeout, lessons: map[string]kit.Exercise{}, students: map[string]*student{}, startedAt: time.Now()}
+func New(chapters []course.Chapter, timeout time.Duration) *Roster {
+	r := &Roster{stuckAfter: timeout, startedAt: time.Now()}
+	r.lessons, r.students = map[string]course.Lesson{}, map[string]*student{}
 	for _, ch := range chapters {
 		for _, ex := range ch.Lessons {
 			r.lessons[ex.ID] = ex

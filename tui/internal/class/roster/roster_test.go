@@ -9,6 +9,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
+	"redislab/exercises/course"
 	"redislab/exercises/kit"
 	"redislab/tui/internal/class/roster"
 	"redislab/tui/internal/class/roster/rostertest"
@@ -115,7 +116,8 @@ func TestRowShowsTheTaskAndItsTries(t *testing.T) {
 	r := rostertest.New()
 	anna := rostertest.Join(r, "anna")
 	anna.RecordAttempt(state.Attempt{Failed: 1})
-	anna.SetStatus(page.LearnerStatus{Task: &kit.Step{Name: "repair", Title: kit.T("Repair the link", "修复连接")}})
+	task := course.LessonStep{Name: "repair", Title: kit.T("Repair the link", "修复连接")}
+	anna.SetStatus(page.LearnerStatus{Task: &task})
 	r.RecordAttempt("anna", state.Attempt{Lesson: rostertest.Lesson().ID, Step: "repair", IsTask: true, Failed: 2})
 	row := r.Overview(kit.En).Rows[0]
 	if row.Step != "task" || row.Detail != "Repair the link" || row.FailedTries != 2 {

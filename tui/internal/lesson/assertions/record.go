@@ -82,13 +82,13 @@ func recordCall(c kit.Call, texts string) recordedCall {
 	return call
 }
 
-// WithAttempt returns the record with the calls of a later attempt, which has no verdict yet.
-func (r Record) WithAttempt(p kit.Progress) Record {
+// WithAttempt returns the record with the calls of a later attempt, which has no verdict yet. trace may be nil.
+func (r Record) WithAttempt(seen string, trace *kit.Trace) Record {
 	later := kit.Result{
-		Step: r.Step, Check: r.Check, OK: r.OK, Awaited: r.awaited, Seen: p.Seen, Took: r.Took, Overload: r.Overload,
+		Step: r.Step, Check: r.Check, OK: r.OK, Awaited: r.awaited, Seen: seen, Took: r.Took, Overload: r.Overload,
 	}
-	if p.Trace != nil {
-		later.Trace = *p.Trace
+	if trace != nil {
+		later.Trace = *trace
 	}
 	return RecordOf(later)
 }

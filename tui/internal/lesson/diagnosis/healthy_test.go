@@ -179,13 +179,7 @@ func TestLessonsShowOnlyTheirFaults(t *testing.T) {
 	testset.All.Only(t)
 	lessons := slices.Clone(exercises.Path().Lessons)
 	for _, route := range walkthrough.Routes() {
-		for _, section := range route.Sections {
-			for _, step := range section.Steps {
-				if !slices.ContainsFunc(lessons, func(ex kit.Exercise) bool { return ex.ID == step.Lesson.ID }) {
-					lessons = append(lessons, *step.Lesson)
-				}
-			}
-		}
+		lessons = append(lessons, exercises.Pick(exercises.All(), route.Lessons())...)
 	}
 	for _, ex := range testset.Sample(8, lessons) {
 		if ex.Challenge || len(kit.Missing(ex, inproc.Sim())) > 0 {

@@ -23,7 +23,7 @@ func TestDocumentsNameTheirReleasedLessons(t *testing.T) {
 	var got strings.Builder
 	for i := range 5 {
 		name := fmt.Sprint("document-", i+1)
-		lessons, err := headless.MatchLessons(exercises.Chapters(), []string{name})
+		lessons, err := headless.MatchLessons(exercises.ChapterSummaries(), []string{name})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -46,7 +46,7 @@ func TestMainRoutesRunTheStepsOfTheScreen(t *testing.T) {
 		}
 	}
 	ids, routeErr := headless.RouteLessonIDs([]string{"document-1", "all"})
-	lessons, err := headless.MatchLessons(exercises.Chapters(), ids)
+	lessons, err := headless.MatchLessons(exercises.ChapterSummaries(), ids)
 	if err := errors.Join(routeErr, err); err != nil {
 		t.Fatal(err)
 	}

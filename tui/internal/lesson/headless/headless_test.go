@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"redislab/exercises"
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/lab/backend"
@@ -39,7 +40,7 @@ func TestMatchLessons(t *testing.T) {
 		{"singel", "", "did you mean single?"},
 		{"quux", "", `unknown lesson "quux"; redislab list shows them all`},
 	} {
-		got, err := headless.MatchLessons(headlessChapters(), strings.Fields(c.words))
+		got, err := headless.MatchLessons(exercises.SummarizeChapters(headlessChapters()...), strings.Fields(c.words))
 		var ids []string
 		for _, ex := range got {
 			ids = append(ids, ex.ID)

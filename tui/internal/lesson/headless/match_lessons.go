@@ -7,7 +7,6 @@ import (
 
 	"redislab/exercises"
 	"redislab/exercises/course"
-	"redislab/exercises/kit"
 	"redislab/exercises/walkthrough"
 	"redislab/lab/base/textfile"
 	"redislab/lab/say"
@@ -15,8 +14,8 @@ import (
 
 // MatchLessons returns the lessons that words name. A word is "all", a chapter, a course, a document, a lesson's ID,
 // or the last part of an ID if that is unique. Each lesson appears once, in the order of the words.
-func MatchLessons(chapters []kit.Chapter, words []string) ([]kit.Exercise, error) {
-	var out []kit.Exercise
+func MatchLessons(chapters []course.Chapter, words []string) ([]course.Lesson, error) {
+	var out []course.Lesson
 	for _, w := range words {
 		w, _, _ = exercises.Current(w, "", "") // the lesson is part of another one
 		found := matchWord(chapters, w)
@@ -27,7 +26,7 @@ func MatchLessons(chapters []kit.Chapter, words []string) ([]kit.Exercise, error
 			return nil, unknownNameError(chapters, w)
 		}
 		for _, ex := range found {
-			if !slices.ContainsFunc(out, func(earlier kit.Exercise) bool { return earlier.ID == ex.ID }) {
+			if !slices.ContainsFunc(out, func(earlier course.Lesson) bool { return earlier.ID == ex.ID }) {
 				out = append(out, ex)
 			}
 		}
@@ -61,8 +60,8 @@ func RouteLessonIDs(words []string) (ids []string, err error) {
 	return ids, nil
 }
 
-func matchWord(chapters []kit.Chapter, w string) []kit.Exercise {
-	var all, byID, byTail []kit.Exercise
+func matchWord(chapters []course.Chapter, w string) []course.Lesson {
+	var all, byID, byTail []course.Lesson
 	for _, ch := range chapters {
 		if ch.ID == w {
 			return ch.Lessons
@@ -89,7 +88,7 @@ func matchWord(chapters []kit.Chapter, w string) []kit.Exercise {
 }
 
 // unknownNameError returns an error that suggests similar names.
-func unknownNameError(chapters []kit.Chapter, w string) error {
+func unknownNameError(chapters []course.Chapter, w string) error {
 	type near struct {
 		id       string
 		editCost int

@@ -15,6 +15,7 @@ import (
 	"sync/atomic"
 	"text/tabwriter"
 
+	"redislab/exercises"
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/lab/backend"
@@ -35,7 +36,7 @@ const TopologyHelp = lab.TopologyNames + ", settings behind it (NAME=VALUE; requ
 func ParseTopology(chapters []kit.Chapter, text string) (lab.Topology, error) {
 	t, err := lab.ParseTopology(text)
 	if errors.Is(err, lab.ErrNoSuchTopology) {
-		if ex := matchWord(chapters, text); len(ex) == 1 {
+		if ex := matchWord(exercises.SummarizeChapters(chapters...), text); len(ex) == 1 {
 			return ex[0].Topology(), nil
 		}
 		return t, say.Errorf("unknown topology %q: use %s", "未知的拓扑 %q：可用 %s", text, TopologyHelp)

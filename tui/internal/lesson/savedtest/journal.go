@@ -17,7 +17,6 @@ import (
 	"sync"
 	"time"
 
-	"redislab/lab"
 	"redislab/lab/commands"
 	"redislab/lab/view"
 	"redislab/node/resp"
@@ -121,13 +120,13 @@ func isRecordOf(line commands.TypedLine, typed string) bool {
 func withoutMark(line string) string { return strings.TrimSuffix(line, " &") }
 
 // Look returns the lab's view and records it.
-func (j *Journal) Look(ctx context.Context, l *lab.Lab) view.View { return j.look(ctx, l).View }
+func (j *Journal) Look(ctx context.Context, l Lab) view.View { return j.look(ctx, l).View }
 
-func (j *Journal) look(ctx context.Context, l *lab.Lab) sight {
-	lines, v := len(l.Scenario().Lines), l.View(ctx)
+func (j *Journal) look(ctx context.Context, l Lab) sight {
+	lines, v := len(l.Played().Lines), l.View(ctx)
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	done := l.Scenario()
+	done := l.Played()
 	j.sync(done.Lines)
 	seen := j.latest.next(v, done.End)
 	if lines == len(done.Lines) && !v.At.Before(j.latest.At) { // otherwise it may be older than the last line
@@ -140,7 +139,7 @@ func (j *Journal) look(ctx context.Context, l *lab.Lab) sight {
 const maxDispatchTime = 300 * time.Millisecond
 
 // Exec runs a command for the lab, and records when and how it ends.
-func (j *Journal) Exec(ctx context.Context, l *lab.Lab, line string) (string, error) {
+func (j *Journal) Exec(ctx context.Context, l Lab, line string) (string, error) {
 	before := j.look(ctx, l)
 	e := &entry{TypedLine: commands.TypedLine{At: before.at, Line: line}, before: before, sentAt: before.at, outcome: running}
 	j.mu.Lock()
@@ -155,7 +154,7 @@ func (j *Journal) Exec(ctx context.Context, l *lab.Lab, line string) (string, er
 
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	done := l.Scenario()
+	done := l.Played()
 	j.sync(done.Lines)
 	j.starting = slices.DeleteFunc(j.starting, func(other *entry) bool { return other == e })
 	switch e.endedAt, e.outcome = done.End, succeeded; {
@@ -171,7 +170,7 @@ func (j *Journal) Exec(ctx context.Context, l *lab.Lab, line string) (string, er
 }
 
 // BeforeSending records the state in which the console sends a line.
-func (j *Journal) BeforeSending(ctx context.Context, l *lab.Lab) {
+func (j *Journal) BeforeSending(ctx context.Context, l Lab) {
 	seen := j.look(ctx, l)
 	j.mu.Lock()
 	defer j.mu.Unlock()
@@ -179,11 +178,11 @@ func (j *Journal) BeforeSending(ctx context.Context, l *lab.Lab) {
 }
 
 // Reply records a node's reply to the scenario's last line, as redis-cli prints it.
-func (j *Journal) Reply(l *lab.Lab, reply string) {
+func (j *Journal) Reply(l Lab, reply string) {
 	const maxBytes = 1000 // a longer value would make the test unreadable
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	j.sync(l.Scenario().Lines)
+	j.sync(l.Played().Lines)
 	for _, e := range slices.Backward(j.entries) {
 		if e.Node != "" {
 			e.reply = strings.Clone(strings.TrimSpace(reply[:min(len(reply), maxBytes)]))
@@ -194,13 +193,13 @@ func (j *Journal) Reply(l *lab.Lab, reply string) {
 }
 
 // GivenUp records a command whose reply the user didn't wait for. The scenario lacks it, but it may have run, or run later.
-func (j *Journal) GivenUp(l *lab.Lab, line string) {
+func (j *Journal) GivenUp(l Lab, line string) {
 	if words, _ := resp.SplitArgs(line); len(words) < 2 || isOneOf(words[0], repeatableReads) {
 		return
 	}
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	done := l.Scenario()
+	done := l.Played()
 	j.sync(done.Lines)
 	e := &entry{TypedLine: commands.TypedLine{At: done.End, Node: anyNode, Line: line}, sentAt: done.End, isExtra: true}
 	for _, n := range j.latest.Nodes { // the node that DEBUG SLEEP has silenced
@@ -223,8 +222,8 @@ func (j *Journal) finishSending(e *entry, o outcome) {
 }
 
 // Continue takes over the entries of an earlier journal, for a lab that has gone back to one of its moments.
-func (j *Journal) Continue(earlier *Journal, l *lab.Lab) {
-	done := l.Scenario()
+func (j *Journal) Continue(earlier *Journal, l Lab) {
+	done := l.Played()
 	earlier.mu.Lock()
 	var kept []*entry
 	var latest sight

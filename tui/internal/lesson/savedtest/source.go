@@ -77,9 +77,9 @@ type Test struct {
 }
 
 // Test returns a test that repeats what was done to l. Its comments are in lang.
-func (j *Journal) Test(ctx context.Context, l *lab.Lab, lang say.Lang) (Test, error) {
+func (j *Journal) Test(ctx context.Context, l Lab, lang say.Lang) (Test, error) {
 	w := writer{
-		lang: lang, topology: lab.Topology(l.Parts().Fleet.InitialPlan()), steps: j.steps(ctx, l),
+		lang: lang, topology: l.InitialTopology(), steps: j.steps(ctx, l),
 		record: l.FaultRecord(), isRewound: j.isRewound,
 		promoted: map[string]bool{}, priorities: map[string]int{}, barred: map[string]bool{},
 		doomedKeys: map[string]string{}, uncertain: map[string]bool{}, names: map[string]int{},

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"redislab/lab"
 	"redislab/lab/commands"
 	"redislab/lab/view"
 )
@@ -20,7 +19,7 @@ type step struct {
 }
 
 // steps returns the actions in the order in which they began.
-func (j *Journal) steps(ctx context.Context, l *lab.Lab) (steps []step) {
+func (j *Journal) steps(ctx context.Context, l Lab) (steps []step) {
 	now := j.look(ctx, l)
 	j.mu.Lock()
 	for _, e := range j.entries {
@@ -33,7 +32,7 @@ func (j *Journal) steps(ctx context.Context, l *lab.Lab) (steps []step) {
 		if i > 0 {
 			s.before = steps[i-1].after
 		} else if s.before.isZero() {
-			s.before.View = l.Parts().Fleet.InitialPlan().View()
+			s.before.View = l.InitialTopology().View()
 			s.before.Loads = initialLoads(now.View)
 		}
 		s.after, s.until = now, now.at

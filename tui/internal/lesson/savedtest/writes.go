@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"redislab/lab"
 	"redislab/lab/commands"
 	"redislab/lab/view"
 )
@@ -131,7 +130,7 @@ func (w *writer) keepWriting(i int) {
 }
 
 // isLossless reports whether the user lost no writes, and no test can. That is never certain across a failover.
-func (w *writer) isLossless(ctx context.Context, l *lab.Lab) bool {
+func (w *writer) isLossless(ctx context.Context, l Lab) bool {
 	isRisky := func(s step) bool {
 		spec, _ := commands.Lookup(s.Line)
 		return len(s.promotions()) > 0 || writesIn(s.after.View).Wrong > 0 || s.Node == "" && spec.Chancy || s.unwatched

@@ -122,7 +122,7 @@ func (s *Session) Start(ctx context.Context) error {
 	s.reg.mu.Lock()
 	defer s.reg.mu.Unlock()
 	if s.Exercise().Free && s.Exercise().From != nil && s.reg.lastJournal != nil {
-		s.journal.Continue(s.reg.lastJournal, s.Lab())
+		s.journal.Continue(s.reg.lastJournal, journaledLab{s.Lab()})
 	}
 	s.reg.lastJournal = s.journal
 	return nil
@@ -181,13 +181,13 @@ func (s *Session) RunLabCommand(ctx context.Context, line string) (string, error
 		return output, err
 	}
 	_ = s.Lab().Remember()
-	return s.journal.Exec(ctx, s.Lab(), line)
+	return s.journal.Exec(ctx, journaledLab{s.Lab()}, line)
 }
 
 // SaveCheckpoint keeps the current state of a playground, because something is about to be done. Not every backend can do that: CheckpointBefore says so.
 func (s *Session) SaveCheckpoint() {
 	if s.Exercise().Free {
-		s.journal.BeforeSending(s.ctx, s.Lab())
+		s.journal.BeforeSending(s.ctx, journaledLab{s.Lab()})
 		_ = s.Lab().Remember()
 	}
 }
@@ -203,21 +203,21 @@ func (s *Session) RecordCommand(node, line string) { s.Lab().Parts().Commands.Re
 // RecordReply records the reply to the command of the last RecordCommand, as redis-cli prints it.
 func (s *Session) RecordReply(reply string) {
 	s.diagnosis.commands.Add(1)
-	s.journal.Reply(s.Lab(), reply)
+	s.journal.Reply(journaledLab{s.Lab()}, reply)
 }
 
 // RecordGivenUp records a command whose reply the learner didn't wait for.
 func (s *Session) RecordGivenUp(node, line string) {
 	s.diagnosis.addGivenUp(kit.At(node, line))
 	if s.Exercise().Free {
-		s.journal.GivenUp(s.Lab(), line)
+		s.journal.GivenUp(journaledLab{s.Lab()}, line)
 	}
 }
 
 // SaveTest writes everything that was done so far as a Go test, to a new folder in the registry's. A guest runs the test on
 // another machine, so it gets no path of this one, and no copy of the lab.
 func (s *Session) SaveTest(ctx context.Context, lang kit.Lang, isGuest bool) (savedtest.Saved, error) {
-	test, err := s.journal.Test(ctx, s.Lab(), lang)
+	test, err := s.journal.Test(ctx, journaledLab{s.Lab()}, lang)
 	if err != nil {
 		return savedtest.Saved{}, err
 	}
@@ -271,7 +271,7 @@ func (s *Session) Probe(ctx context.Context, node string, commands ...[]string) 
 
 // View returns the current view of the lab. A stopped node without a log has yet to be started, so it has no master.
 func (s *Session) View(ctx context.Context) view.View {
-	v := s.journal.Look(ctx, s.Lab())
+	v := s.journal.Look(ctx, journaledLab{s.Lab()})
 	s.diagnosis.view.Store(new(v))
 	v.Nodes = slices.Clone(v.Nodes)
 	for i := range v.Nodes {

@@ -138,16 +138,16 @@ func (m NodeMessage) size() int { return len(m.Line.Text) + len(m.Line.TextZh) +
 
 // Offer lists lines to type, after a short label.
 type Offer struct {
-	Label    kit.Text
-	Commands []kit.Cmd
+	Label  kit.Text
+	Inputs []string // as kit.Cmd.Input returns them
 }
 
 // Lines implements Entry.
 func (o Offer) Lines(s Style) (lines []string) {
 	const goesOn = "↪ "
 	label := o.Label.In(s.Lang)
-	for _, c := range o.Commands {
-		for i, line := range widget.WrapLines(resp.EscapeControls(c.Input()), s.Width-widget.Width(label+goesOn)) {
+	for _, input := range o.Inputs {
+		for i, line := range widget.WrapLines(resp.EscapeControls(input), s.Width-widget.Width(label+goesOn)) {
 			if i > 0 {
 				line = goesOn + line
 			}
@@ -158,8 +158,8 @@ func (o Offer) Lines(s Style) (lines []string) {
 }
 
 func (o Offer) size() (n int) {
-	for _, c := range o.Commands {
-		n += len(c.Line)
+	for _, input := range o.Inputs {
+		n += len(input)
 	}
 	return n
 }

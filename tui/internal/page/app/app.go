@@ -1,7 +1,7 @@
 // Package app is the root of the terminal program. It owns the stack of pages, the terminal's size, the language and
 // the mode. It also makes sure that the lab shuts down before the program ends.
 //
-//	m := app.New(app.Config{Theme: theme, Lang: kit.En, Chapters: chapters, Store: store, OpenSession: open})
+//	m := app.New(app.Config{Theme: theme, Lessons: lessons, Chapters: chapters, Store: store, OpenSession: open})
 //	_, err := tea.NewProgram(m, tea.WithAltScreen()).Run()
 package app
 
@@ -13,6 +13,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises"
+	"redislab/exercises/course"
 	"redislab/exercises/kit"
 	"redislab/lab/backend"
 	"redislab/lab/say"
@@ -41,12 +42,13 @@ type Config struct {
 	Lang            i18n.Lang
 	Mode            kit.Mode // "" if the learner has not chosen one yet, so that the program asks
 	Backend         string
-	ServerVersion   string             // the real server: "Valkey 8.0.1"; "" for our nodes
-	CanKeepRunning  bool               // the lab may keep running when the screen closes: see KeepsLabRunning
-	IsGuest         bool               // see page.Common
-	Container       string             // see page.Common
-	SearchFaults    page.FaultSearcher // see page.Common
-	Chapters        []kit.Chapter
+	ServerVersion   string               // the real server: "Valkey 8.0.1"; "" for our nodes
+	CanKeepRunning  bool                 // the lab may keep running when the screen closes: see KeepsLabRunning
+	IsGuest         bool                 // see page.Common
+	Container       string               // see page.Common
+	SearchFaults    lesson.FaultSearcher // nil where learners may not search
+	Lessons         []kit.Exercise       // those of Chapters and HiddenChapters
+	Chapters        []course.Chapter
 	Claims          []exercises.Item // of the documents
 	Demo            kit.Exercise     // the demonstration, which is in no chapter
 	ShowStartScreen bool             // begin at the start screen instead of the list
@@ -75,9 +77,9 @@ type Config struct {
 	OnlyPage      page.Open     // the program begins at that page, and ends with it; "" for none
 
 	// What a teacher has chosen.
-	HasClassPlan   bool          // the first chapter is the plan of the class
-	FirstLessonID  string        // the ID of the lesson or the demonstration with which the class begins
-	HiddenChapters []kit.Chapter // lessons that are not listed; they still prove claims
+	HasClassPlan   bool             // the first chapter is the plan of the class
+	FirstLessonID  string           // the ID of the lesson or the demonstration with which the class begins
+	HiddenChapters []course.Chapter // lessons that are not listed; they still prove claims
 }
 
 // Model is the root model.
@@ -116,10 +118,10 @@ func (m *Model) ClosePractice() { m.pages.removeIf(is[*coding.Model]) }
 func New(cfg Config) *Model {
 	c := page.NewCommon(cfg.Theme, cfg.Lang)
 	c.Mode, c.Backend, c.CanKeepRunning, c.IsGuest = cmp.Or(cfg.Mode, c.Mode), cfg.Backend, cfg.CanKeepRunning, cfg.IsGuest
-	c.MustAskMode, c.Container, c.ServerVersion, c.SearchFaults = cfg.Mode == "", cfg.Container, cfg.ServerVersion, cfg.SearchFaults
+	c.MustAskMode, c.Container, c.ServerVersion = cfg.Mode == "", cfg.Container, cfg.ServerVersion
 	c.HasClassPlan, c.CanWatch = cfg.HasClassPlan, cfg.StartWatching != nil && !cfg.IsGuest
 	c.CanPractice = cfg.OpenWorkspace != nil && !cfg.IsGuest
-	c.Seed = cfg.Seed
+	c.CanSearch, c.Seed = cfg.SearchFaults != nil, cfg.Seed
 	m := &Model{cfg: cfg, common: c, warnsUnsaved: cfg.WhyUnsaved != nil}
 	m.lessonList = curriculum.New(c, cfg.Chapters, cfg.Store, m.missingCapabilities)
 	m.pages.push(m.lessonList)
@@ -140,7 +142,8 @@ func New(cfg Config) *Model {
 	return m
 }
 
-func (m *Model) missingCapabilities(ex kit.Exercise) string {
+func (m *Model) missingCapabilities(summary course.Lesson) string {
+	ex, _ := m.findLesson(summary.ID)
 	var lacks []string
 	for _, c := range m.cfg.MissingCapabilities(ex) {
 		lacks = append(lacks, i18n.CapabilityTexts[c].In(m.common.Lang))

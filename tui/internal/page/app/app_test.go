@@ -79,9 +79,10 @@ type fakeApp struct {
 
 func (w *fakeApp) config() Config {
 	lessons := []kit.Exercise{simpleLesson("single/first", "One node"), simpleLesson("single/second", "Two keys")}
+	chapter := kit.Chapter{ID: "single", Title: kit.T("A single node", "单节点"), Lessons: lessons}
 	return Config{
 		Theme: golden.PlainTheme(), Lang: kit.En, Mode: kit.Watch, Backend: "inproc", Store: w.store,
-		Chapters:            []kit.Chapter{{ID: "single", Title: kit.T("A single node", "单节点"), Lessons: lessons}},
+		Lessons: lessons, Chapters: exercises.SummarizeChapters(chapter),
 		MissingCapabilities: func(kit.Exercise) []backend.Capability { return nil },
 		OpenSession: func(ex kit.Exercise, mode kit.Mode, _ i18n.Lang) (lesson.Session, error) {
 			s := fake.New(ex)
@@ -279,10 +280,11 @@ func TestQuittingTearsTheLabDown(t *testing.T) {
 func TestClaimsLeadToTheirProof(t *testing.T) {
 	w, m := newFakeApp()
 	m.cfg.Claims = exercises.Items()
-	second := &m.cfg.Chapters[0].Lessons[1]
+	second := &m.cfg.Lessons[1]
 	proof := second.Steps[0]
 	proof.Name, proof.Checks = "two", []kit.Check{{Name: kit.T("k is v", "k 是 v"), Items: []int{7}}}
 	second.Items, second.Steps = []int{7}, append(second.Steps, proof)
+	m.cfg.Chapters[0].Lessons[1] = exercises.Summarize(*second)
 
 	for _, key := range []string{"c", "/", "slaveof"} {
 		sendMsg(m, runesKey(key))

@@ -3,7 +3,8 @@ package app
 import (
 	"slices"
 
-	"redislab/exercises/kit"
+	"redislab/exercises"
+	"redislab/exercises/course"
 	"redislab/exercises/walkthrough"
 	"redislab/tui/internal/page"
 )
@@ -27,7 +28,7 @@ func (m *Model) remainingLessons() (ids []string) {
 		return nil
 	}
 	lessons := m.cfg.Chapters[0].Lessons
-	from := max(0, slices.IndexFunc(lessons, func(ex kit.Exercise) bool { return ex.ID == m.cfg.FirstLessonID }))
+	from := max(0, course.IndexOfLesson(lessons, m.cfg.FirstLessonID))
 	for _, ex := range lessons[from:] {
 		if m.lessonList.IsLeft(ex) && !m.isLaterPractice(ex) {
 			ids = append(ids, ex.ID)
@@ -37,7 +38,7 @@ func (m *Model) remainingLessons() (ids []string) {
 }
 
 // isLaterPractice reports whether a lesson was added to a document after the student had finished that document.
-func (m *Model) isLaterPractice(ex kit.Exercise) bool {
+func (m *Model) isLaterPractice(ex course.Lesson) bool {
 	for _, d := range walkthrough.Routes() {
 		if at, ok := d.PositionOf(ex.ID, 0); ok {
 			section := d.Sections[at.Section]
@@ -56,7 +57,7 @@ func (m *Model) firstLesson() string {
 	switch {
 	case slices.Contains(ids, m.cfg.LastLessonID):
 		return m.cfg.LastLessonID
-	case chosen && m.lessonList.IsLeft(begin):
+	case chosen && m.lessonList.IsLeft(exercises.Summarize(begin)):
 		return begin.ID
 	case len(ids) > 0:
 		return ids[0]

@@ -8,6 +8,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
+	"redislab/exercises/course"
 	"redislab/exercises/documents"
 )
 
@@ -52,7 +53,7 @@ func TestAPlanThatWasFinishedBeforeItsPracticeStaysFinished(t *testing.T) {
 		dir := t.TempDir()
 		progress := []byte(`{"version": 1, "lessons": {` + lessons + `}}`)
 		must(t, os.WriteFile(filepath.Join(dir, "progress.json"), progress, 0o600))
-		if got := newAppDriver(t, dir).isLaterPractice(lessonOf(documents.ProtectID)); got != want {
+		if got := newAppDriver(t, dir).isLaterPractice(course.Lesson{ID: documents.ProtectID}); got != want {
 			t.Errorf("after {%s}: the practice is left out = %t, want %t", lessons, got, want)
 		}
 	}

@@ -16,7 +16,8 @@ func TestOneWayBack(t *testing.T) {
 	fromStart := func(c *Config) { c.ShowStartScreen = true }
 	namesLesson := func(c *Config) { c.OpenLessonID = "single/first" }
 	namesDocument := func(c *Config) {
-		c.ShowStartScreen, c.OpenDocumentID, c.Chapters = true, "document-1", exercises.Chapters()
+		c.ShowStartScreen, c.OpenDocumentID = true, "document-1"
+		c.Lessons, c.Chapters = exercises.All(), exercises.ChapterSummaries()
 	}
 	inClass := func(c *Config) { c.HasClassPlan = true }
 	for _, c := range []struct {

@@ -49,7 +49,8 @@ func newAppDriver(t *testing.T, dir string, options ...func(*Config)) *appDriver
 	}
 	s := &appDriver{t: t, diskStore: diskStore{store}}
 	cfg := s.config()
-	cfg.Chapters, cfg.Store, cfg.ShowStartScreen = exercises.Chapters(), s.diskStore, true
+	cfg.Lessons, cfg.Chapters = exercises.All(), exercises.ChapterSummaries()
+	cfg.Store, cfg.ShowStartScreen = s.diskStore, true
 	cfg.Mode, cfg.LastLessonID = kit.Mode(store.Settings().Mode), store.Settings().Lesson
 	cfg.LastWalk = store.Settings().Walk
 	cfg.SaveSummary = func(text string) (string, error) {
@@ -67,7 +68,9 @@ func newAppDriver(t *testing.T, dir string, options ...func(*Config)) *appDriver
 
 // withLessons replaces the curriculum.
 func withLessons(lessons ...kit.Exercise) func(*Config) {
-	return func(cfg *Config) { cfg.Chapters = []kit.Chapter{{Lessons: lessons}} }
+	return func(cfg *Config) {
+		cfg.Lessons, cfg.Chapters = lessons, exercises.SummarizeChapters(kit.Chapter{Lessons: lessons})
+	}
 }
 
 func (s *appDriver) press(keys string) {
@@ -252,7 +255,7 @@ func TestSummaryOfReleasedRecords(t *testing.T) {
 	ex := lessonOf("single/first-node")
 	s := newAppDriver(t, dir, withLessons(ex, lessonOf("single/password"), lessonOf("replication/backup")))
 	s.press("a p w")
-	q := ex.Steps[stepIndex(ex, "role")].Question
+	q := ex.Steps[exercises.Summarize(ex).StepIndex("role")].Question
 	for _, want := range []string{
 		"1/2 lessons done · 0/2 predictions right", "### " + ex.Title.En, "(1 of 3 steps)", "`redislab single/password`",
 		"- ✗ You predicted “" + q.Choices[q.Index("standalone")].En, "- ✓ The answer is “" + q.Choices[q.Index("master")].En,

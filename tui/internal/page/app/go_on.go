@@ -14,13 +14,14 @@ import (
 	"redislab/lab/backend"
 	"redislab/lab/say"
 	"redislab/tui/internal/page"
+	"redislab/tui/internal/page/lesson"
 	"redislab/tui/internal/page/recap"
 	"redislab/tui/internal/ui/i18n"
 )
 
 // goOnAfter opens what follows a finished lesson in its course. Before a document's lesson that can't run, it returns
 // to the list of sections and says why.
-func (m *Model) goOnAfter(v page.Visit) tea.Cmd {
+func (m *Model) goOnAfter(v lesson.Visit) tea.Cmd {
 	c, lang, isFinished := v.Course, m.common.Lang, m.lessonList.Finished
 	if v.IsRepeat {
 		isFinished = nil
@@ -32,7 +33,7 @@ func (m *Model) goOnAfter(v page.Visit) tea.Cmd {
 	case !c.IsDocument:
 		return m.openLesson(page.OpenLesson{ID: next.ID, CourseID: c.ID})
 	case m.lessonList.CanRun(next):
-		return m.take(page.Visit{Course: c, Lesson: next})
+		return m.take(m.visitAt(c, course.Step{Lesson: &next}))
 	default:
 		m.handout().ShowDocument(c.ID)
 		m.pages.showNotice(fmt.Sprintf(i18n.LessonSkipped.In(lang), next.Title.In(lang), m.lessonList.WhyNot(next)))
@@ -61,7 +62,7 @@ func (m *Model) endCourse(c course.Course) {
 	}
 }
 
-func (m *Model) newRecap(lessons []kit.Exercise, onward *recap.Onward) page.Page {
+func (m *Model) newRecap(lessons []course.Lesson, onward *recap.Onward) page.Page {
 	return recap.New(m.common, recap.Source{
 		Learner: m.lessonList, Path: lessons, Chapters: m.lessonList.Listed(),
 		Attempts: m.cfg.Store.Attempts, Onward: onward,
@@ -70,7 +71,7 @@ func (m *Model) newRecap(lessons []kit.Exercise, onward *recap.Onward) page.Page
 
 // onwardFrom offers the playground that is like a course's longest lesson, and what follows the course.
 func (m *Model) onwardFrom(c course.Course) *recap.Onward {
-	longest := slices.MaxFunc(c.Lessons(), func(a, b kit.Exercise) int { return len(a.Steps) - len(b.Steps) })
+	longest := slices.MaxFunc(c.Lessons(), func(a, b course.Lesson) int { return len(a.Steps) - len(b.Steps) })
 	topology, nodes := "one-to-many", longest.Topology().Nodes
 	switch {
 	case slices.ContainsFunc(nodes, func(n backend.NodeSpec) bool { return n.Cluster }):

@@ -2,12 +2,10 @@ package app
 
 import (
 	"cmp"
-	"slices"
 
 	"redislab/exercises"
 	"redislab/exercises/course"
-	"redislab/exercises/kit"
-	"redislab/tui/internal/page"
+	"redislab/tui/internal/page/lesson"
 	"redislab/tui/internal/page/welcome"
 	"redislab/tui/internal/saved/state"
 )
@@ -17,7 +15,7 @@ import (
 const noCourse = "library"
 
 // noteCourse notes the lesson and the course to which Continue returns.
-func (m *Model) noteCourse(v page.Visit) {
+func (m *Model) noteCourse(v lesson.Visit) {
 	isAside := v.Lesson.Free || v.Lesson.Shown || v.Course.IsScene
 	switch {
 	case v.Lesson.ID == "" || isAside:
@@ -37,7 +35,7 @@ func (m *Model) recognizeUnnotedCourse() {
 	first, _ := course.Find(exercises.Courses(), exercises.PathID)
 	build, _ := course.Find(exercises.Courses(), exercises.BuildPathID)
 	switch last := m.cfg.LastLessonID; {
-	case slices.ContainsFunc(first.Lessons(), func(ex kit.Exercise) bool { return ex.ID == last }):
+	case course.IndexOfLesson(first.Lessons(), last) >= 0:
 		m.cfg.LastWalk.Document = first.ID
 	case last == "" && m.lessonList.IsBegun(build.Lessons()[0]):
 		m.cfg.LastWalk.Document = build.ID
@@ -46,13 +44,15 @@ func (m *Model) recognizeUnnotedCourse() {
 
 // offerToContinue makes the start screen offer the last walkthrough, course or lesson, if it has anything left.
 func (m *Model) offerToContinue(start *welcome.StartScreen) {
-	start.ResumeWalk, _ = m.visitToContinue()
+	walk, _ := m.visitToContinue()
+	start.ResumeWalk = welcome.WalkOffer{Document: walk.Course}
+	start.ResumeWalk.Section, _, _ = walk.SectionOf(walk.Step)
 	c, isNamed := course.Find(exercises.Courses(), m.cfg.LastWalk.Document)
 	if !isNamed {
 		c = m.lessonList.CourseOf(m.cfg.LastLessonID)
 	}
 	next, _ := m.lessonList.NextIn(c, m.cfg.LastLessonID)
-	start.ResumeLesson = page.Visit{Course: c, Lesson: next}
+	start.ResumeLesson = welcome.LessonOffer{Course: c, Lesson: next}
 }
 
 // namedLesson returns the ID of the lesson that the command line opens, or "". A finished course begins again.

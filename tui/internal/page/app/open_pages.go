@@ -68,12 +68,12 @@ func (m *Model) navigate(msg tea.Msg) tea.Cmd {
 	case page.OpenPlayground:
 		t, err := lab.ParseTopology(msg.Topology)
 		if err == nil {
-			return m.take(page.Visit{Lesson: play.On(t, lab.Scenario{})})
+			return m.take(lesson.Visit{Lesson: play.On(t, lab.Scenario{})})
 		}
 		m.pages.showNotice(say.In(m.common.Lang, err))
 	case lesson.OpenPlayground:
 		m.leave()
-		return m.take(page.Visit{Lesson: msg.Playground})
+		return m.take(lesson.Visit{Lesson: msg.Playground})
 	case lesson.OpenAt:
 		v := m.visit()
 		v.CannotResume = false

@@ -20,11 +20,11 @@ import (
 )
 
 // visit returns how the open lesson is taken, or the zero value.
-func (m *Model) visit() page.Visit {
+func (m *Model) visit() lesson.Visit {
 	if open := m.lesson(); open != nil {
 		return open.Visit()
 	}
-	return page.Visit{}
+	return lesson.Visit{}
 }
 
 // openLesson opens a lesson, or what follows the open lesson if msg has no ID.
@@ -46,11 +46,12 @@ func (m *Model) openLesson(msg page.OpenLesson) tea.Cmd {
 	if !isNamed {
 		c = m.lessonList.CourseOf(ex.ID)
 	}
-	v := page.Visit{Course: c, Lesson: ex, IsRepeat: m.lessonList.Finished(ex.ID)}
-	from, next := stepIndex(ex, msg.Step), m.lessonList.ResumeStepIndex(ex)
+	v := lesson.Visit{Course: c, Lesson: ex, IsRepeat: m.lessonList.Finished(ex.ID)}
+	summary := exercises.Summarize(ex)
+	from, next := summary.StepIndex(msg.Step), m.lessonList.ResumeStepIndex(summary)
 	switch {
-	case isNamed && !m.lessonList.CanRun(ex):
-		m.pages.showNotice(m.lessonList.WhyNot(ex))
+	case isNamed && !m.lessonList.CanRun(summary):
+		m.pages.showNotice(m.lessonList.WhyNot(summary))
 		return nil
 	case ex.Shown:
 	case c.IsDocument, c.IsScene && (from >= 0 || v.IsRepeat): // a deeper lesson, or a chosen part of a scene
@@ -81,13 +82,9 @@ func (m *Model) selectInList(ex kit.Exercise) {
 	}
 }
 
-func stepIndex(ex kit.Exercise, name string) int {
-	return slices.IndexFunc(ex.Steps, func(s kit.Step) bool { return s.Name == name })
-}
-
 // take opens the lesson page. A lesson that keeps the learner's nodes asks first if they have left other ones, and its
 // visit may begin after the last step.
-func (m *Model) take(v page.Visit) tea.Cmd {
+func (m *Model) take(v lesson.Visit) tea.Cmd {
 	h := m.cfg.KeptLabs.Of(v.Lesson.ID)
 	if h != nil && !v.Course.IsScene { // a scene is the lab's own, and leaves the learner's nodes alone
 		return tea.Batch(m.pushOwnNodes(v, h, h.StartAt(v.Step)).InitOrAsk(), m.saveSettings())
@@ -97,7 +94,7 @@ func (m *Model) take(v page.Visit) tea.Cmd {
 }
 
 // pushOwnNodes is like pushLesson, at a start in the history of the learner's nodes.
-func (m *Model) pushOwnNodes(v page.Visit, h *kept.History, s kept.Start) *lesson.Model {
+func (m *Model) pushOwnNodes(v lesson.Visit, h *kept.History, s kept.Start) *lesson.Model {
 	v.Lesson, v.Step = h.Lesson, h.StepIndex(s)
 	p := m.pushLesson(v, true)
 	p.KeepNodes(h, s)
@@ -105,7 +102,7 @@ func (m *Model) pushOwnNodes(v page.Visit, h *kept.History, s kept.Start) *lesso
 }
 
 // pushLesson shows the lesson page, but doesn't start its lab. On a route, it notes where the learner is.
-func (m *Model) pushLesson(v page.Visit, maySkipSteps bool) *lesson.Model {
+func (m *Model) pushLesson(v lesson.Visit, maySkipSteps bool) *lesson.Model {
 	if section, index, ok := v.SectionOf(v.Step); ok {
 		v.CannotResume = section.Steps[index].IsPassed(m.lessonList)
 		m.cfg.LastWalk = state.WalkPlace{Document: v.Course.ID, Section: v.Course.IndexOf(section.Number), Step: index}
@@ -117,6 +114,7 @@ func (m *Model) pushLesson(v page.Visit, maySkipSteps bool) *lesson.Model {
 	openSession, mode, lang := m.cfg.OpenSession, v.Mode(m.common.Mode), m.common.Lang
 	open := func(ex kit.Exercise) (lesson.Session, error) { return openSession(ex, mode, lang) }
 	p := lesson.New(m.common, v, open, record)
+	p.SearchFaults = m.cfg.SearchFaults
 	m.pages.push(p)
 	return p
 }
@@ -164,10 +162,12 @@ func (p partialRunRecorder) Finish(id, mode string) error {
 }
 
 func (m *Model) findLesson(id string) (kit.Exercise, bool) {
-	for _, ex := range append(page.LessonsOf(slices.Concat(m.cfg.Chapters, m.cfg.HiddenChapters)...), m.cfg.Demo) {
-		if ex.ID == id && id != "" {
-			return ex, true
-		}
+	at := slices.IndexFunc(m.cfg.Lessons, func(ex kit.Exercise) bool { return ex.ID == id })
+	switch {
+	case at >= 0:
+		return m.cfg.Lessons[at], true
+	case id != "" && id == m.cfg.Demo.ID:
+		return m.cfg.Demo, true
 	}
 	return kit.Exercise{}, false
 }

@@ -6,6 +6,7 @@ import (
 	"redislab/exercises/course"
 	"redislab/exercises/walkthrough"
 	"redislab/tui/internal/page"
+	"redislab/tui/internal/page/lesson"
 	"redislab/tui/internal/ui/i18n"
 )
 
@@ -14,20 +15,21 @@ func (m *Model) openSection(msg page.OpenSection) tea.Cmd {
 	d, _ := walkthrough.FindRoute(msg.DocumentID)
 	section := &d.Sections[d.IndexOf(msg.Number)]
 	index, _ := section.StepToTake(m.lessonList)
-	v := visitAt(d, section.Steps[index])
+	v := m.visitAt(d, section.Steps[index])
 	if own, in := m.withOwnNodes(v); in == section {
 		v = own
 	}
 	return m.take(v)
 }
 
-func visitAt(d course.Course, s course.Step) page.Visit {
-	return page.Visit{Course: d, Lesson: *s.Lesson, Step: s.Index}
+func (m *Model) visitAt(d course.Course, s course.Step) lesson.Visit {
+	ex, _ := m.findLesson(s.Lesson.ID)
+	return lesson.Visit{Course: d, Lesson: ex, Step: s.Index}
 }
 
 // withOwnNodes moves a visit to the step at which the learner has left its lesson's nodes. The section of that step is
 // nil if they have left none.
-func (m *Model) withOwnNodes(v page.Visit) (page.Visit, *course.Section) {
+func (m *Model) withOwnNodes(v lesson.Visit) (lesson.Visit, *course.Section) {
 	current := m.cfg.KeptLabs.Of(v.Lesson.ID).Current()
 	if !current.Exists() || current.IsFormerEnd {
 		return v, nil
@@ -38,7 +40,7 @@ func (m *Model) withOwnNodes(v page.Visit) (page.Visit, *course.Section) {
 }
 
 // selectSection selects, in the list of sections, where a learner goes on who has left a visit at a step.
-func (m *Model) selectSection(v page.Visit, step int) {
+func (m *Model) selectSection(v lesson.Visit, step int) {
 	at, _ := v.Course.PositionOf(v.Lesson.ID, step)
 	isJustPassed := !v.CannotResume && v.Course.At(at).IsPassed(m.lessonList)
 	isTaskDue := v.Course.At(at).IsBeforeTask() && v.Course.Sections[at.Section].AwaitsTask(m.lessonList)
@@ -68,7 +70,7 @@ func (m *Model) selectOpenTask(documentID string) {
 
 // visitToContinue returns where the last document goes on: with the learner's nodes, or at the next step to pass. It
 // doesn't return to a task that the learner has skipped.
-func (m *Model) visitToContinue() (v page.Visit, ok bool) {
+func (m *Model) visitToContinue() (v lesson.Visit, ok bool) {
 	last := m.cfg.LastWalk
 	if last.Document == "" {
 		return v, false
@@ -78,20 +80,20 @@ func (m *Model) visitToContinue() (v page.Visit, ok bool) {
 	if !d.Has(at) {
 		return v, false
 	}
-	if own, in := m.withOwnNodes(visitAt(d, d.At(at))); in != nil && !m.isAtSkippedTask(own) {
+	if own, in := m.withOwnNodes(m.visitAt(d, d.At(at))); in != nil && !m.isAtSkippedTask(own) {
 		return own, true
 	}
 	for ok = true; ok; at, ok = d.After(at) {
 		step, section := d.At(at), d.Sections[at.Section]
 		isLeft := !section.Counts(step, m.lessonList) || step.IsBeforeTask() && section.AwaitsTask(m.lessonList)
 		if isLeft && m.lessonList.CanRun(*step.Lesson) {
-			return visitAt(d, step), true
+			return m.visitAt(d, step), true
 		}
 	}
 	return v, false
 }
 
-func (m *Model) isAtSkippedTask(v page.Visit) bool {
+func (m *Model) isAtSkippedTask(v lesson.Visit) bool {
 	return v.Step == len(v.Lesson.Steps) && m.lessonList.TaskStatus(v.Lesson.ID) == course.TaskSkipped
 }
 

@@ -30,8 +30,8 @@ type Progress interface {
 
 // row is a line of the list: a chapter's heading or a lesson.
 type row struct {
-	chapter *kit.Chapter
-	lesson  *kit.Exercise
+	chapter *course.Chapter
+	lesson  *course.Lesson
 }
 
 // Heading reports whether the row is a chapter's.
@@ -53,11 +53,11 @@ type Model struct {
 	showsClosestMatches bool // no lesson matches the search, so the list has those that come closest
 	resetPrompt         *widget.Menu
 	// missingCapabilities says what the backend lacks for a lesson, or "" if the lesson can run.
-	missingCapabilities func(kit.Exercise) string
+	missingCapabilities func(course.Lesson) string
 }
 
 // New returns the page. missing says why a lesson cannot run here, or "" if it can.
-func New(c *page.Common, chapters []kit.Chapter, p Progress, missing func(kit.Exercise) string) *Model {
+func New(c *page.Common, chapters []course.Chapter, p Progress, missing func(course.Lesson) string) *Model {
 	m := &Model{common: c, keys: page.CurriculumKeys(), shelves: shelve(chapters, c.HasClassPlan), progress: p}
 	m.progressBar, m.missingCapabilities = newProgressBar(), missing
 	if c.HasClassPlan {
@@ -119,7 +119,7 @@ func (m *Model) SelectNext(last string) {
 func (m Model) Finished(id string) bool { return len(m.finishedModes(id)) > 0 }
 
 // CountFinished returns how many of some lessons are finished.
-func (m Model) CountFinished(lessons []kit.Exercise) (n int) {
+func (m Model) CountFinished(lessons []course.Lesson) (n int) {
 	for _, ex := range lessons {
 		if m.Finished(ex.ID) {
 			n++
@@ -129,10 +129,10 @@ func (m Model) CountFinished(lessons []kit.Exercise) (n int) {
 }
 
 // CanRun reports whether the backend and the server have what a lesson needs.
-func (m Model) CanRun(ex kit.Exercise) bool { return m.missingCapabilities(ex) == "" }
+func (m Model) CanRun(ex course.Lesson) bool { return m.missingCapabilities(ex) == "" }
 
 // WhyNot says why a lesson can't run here. It returns "" if it can.
-func (m Model) WhyNot(ex kit.Exercise) string { return m.missingCapabilities(ex) }
+func (m Model) WhyNot(ex course.Lesson) string { return m.missingCapabilities(ex) }
 
 // HasPassed reports whether a step was passed in any mode.
 func (m Model) HasPassed(lesson, step string) bool {
@@ -141,16 +141,16 @@ func (m Model) HasPassed(lesson, step string) bool {
 }
 
 // IsLeft reports whether a lesson is unfinished and can run here.
-func (m Model) IsLeft(ex kit.Exercise) bool { return !m.Finished(ex.ID) && m.CanRun(ex) }
+func (m Model) IsLeft(ex course.Lesson) bool { return !m.Finished(ex.ID) && m.CanRun(ex) }
 
 // IsBegun reports whether the learner has passed a step of a lesson, or finished it.
-func (m Model) IsBegun(ex kit.Exercise) bool { return m.Finished(ex.ID) || m.countPassed(ex) > 0 }
+func (m Model) IsBegun(ex course.Lesson) bool { return m.Finished(ex.ID) || m.countPassed(ex) > 0 }
 
 // NextIn returns the first lesson that is left in a course, from the last one taken on. A course that skips finished
 // lessons then returns to its earlier ones.
-func (m Model) NextIn(c course.Course, last string) (next kit.Exercise, ok bool) {
+func (m Model) NextIn(c course.Course, last string) (next course.Lesson, ok bool) {
 	lessons := c.Lessons()
-	from := max(0, slices.IndexFunc(lessons, func(ex kit.Exercise) bool { return ex.ID == last }))
+	from := max(0, course.IndexOfLesson(lessons, last))
 	candidates := lessons[from:]
 	if c.SkipsFinished {
 		candidates = slices.Concat(candidates, lessons[:from])
@@ -163,17 +163,17 @@ func (m Model) NextIn(c course.Course, last string) (next kit.Exercise, ok bool)
 }
 
 // SummaryLessons returns the lessons of the class's plan or, without a plan, all that the learner has begun.
-func (m Model) SummaryLessons() []kit.Exercise {
+func (m Model) SummaryLessons() []course.Lesson {
 	if m.common.HasClassPlan {
 		return m.shelves.plan.Lessons
 	}
-	isLeftOut := func(ex kit.Exercise) bool { return ex.Free || !m.IsBegun(ex) }
-	return slices.DeleteFunc(page.LessonsOf(m.shelves.all...), isLeftOut)
+	isLeftOut := func(ex course.Lesson) bool { return ex.Free || !m.IsBegun(ex) }
+	return slices.DeleteFunc(course.LessonsOf(m.shelves.all...), isLeftOut)
 }
 
 // ResumeStepIndex returns the index of the step at which a lesson continues: the first that was not passed. Steps passed in the current
 // mode count. If no mode was finished, steps passed in any mode count.
-func (m Model) ResumeStepIndex(ex kit.Exercise) int {
+func (m Model) ResumeStepIndex(ex course.Lesson) int {
 	modes := []kit.Mode{m.common.Mode}
 	if !m.Finished(ex.ID) {
 		modes = kit.Modes()
@@ -181,11 +181,11 @@ func (m Model) ResumeStepIndex(ex kit.Exercise) int {
 	passed := func(step string) bool {
 		return slices.ContainsFunc(modes, func(mode kit.Mode) bool { return m.progress.Passed(ex.ID, string(mode), step) })
 	}
-	return max(0, slices.IndexFunc(ex.Steps, func(st kit.Step) bool { return !passed(st.Name) }))
+	return max(0, slices.IndexFunc(ex.Steps, func(st course.LessonStep) bool { return !passed(st.Name) }))
 }
 
 // Selected returns the lesson under the cursor, or nil if there is none.
-func (m Model) Selected() *kit.Exercise { return m.lessons.Selected().lesson }
+func (m Model) Selected() *course.Lesson { return m.lessons.Selected().lesson }
 
 // finishedModes lists the names of the modes in which a lesson was finished.
 func (m Model) finishedModes(id string) (names []string) {

@@ -9,6 +9,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises"
+	"redislab/exercises/course"
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
 	"redislab/exercises/walkthrough"
@@ -49,40 +50,41 @@ func (l *fakeProgress) Reset() error {
 	return nil
 }
 
-func curriculumChapters() []kit.Chapter {
-	lesson := func(id, en, zh string, topo func() lab.Topology, steps ...string) kit.Exercise {
-		ex := kit.Exercise{ID: id, Title: kit.T(en, zh), Topology: topo,
+func curriculumChapters() []course.Chapter {
+	lesson := func(id, en, zh string, topo func() lab.Topology, steps ...string) course.Lesson {
+		ex := course.Lesson{ID: id, Title: kit.T(en, zh), Topology: topo,
 			Summary: kit.T("What "+en+" is about, in a sentence or two that wrap over the line when the window is narrow.", "关于“"+zh+"”的一两句话，窗口窄的时候会换行，所以写得稍微长一点，好看出换行的效果。")}
 		for _, s := range steps {
-			ex.Steps = append(ex.Steps, kit.Step{Name: s, Title: kit.T("About "+s, "关于 "+s)})
+			ex.Steps = append(ex.Steps, course.LessonStep{Name: s, Title: kit.T("About "+s, "关于 "+s)})
 		}
 		return ex
 	}
-	single := kit.Chapter{ID: "single", Title: kit.T("A single node", "单节点")}
+	single := course.Chapter{ID: "single", Title: kit.T("A single node", "单节点")}
 	single.Lessons = append(single.Lessons, lesson("single/first", "One node is enough", "一个节点就够了", lab.Single, "write", "read"))
 	password := lesson("single/password", "A password", "密码", lab.Single, "refuse", "auth", "change")
-	password.Needs = []backend.Capability{backend.CanPause}
 	single.Lessons = append(single.Lessons, password)
-	repl := kit.Chapter{ID: "replication", Title: kit.T("Master and replicas", "主从复制")}
+	repl := course.Chapter{ID: "replication", Title: kit.T("Master and replicas", "主从复制")}
 	for i := range 20 {
 		ex := lesson(fmt.Sprintf("replication/l%d", i+1), fmt.Sprintf("Lesson number %d", i+1), fmt.Sprintf("第 %d 课", i+1), func() lab.Topology { return lab.Tree(2, 1) }, "one", "two")
 		ex.After = []string{"single/first"}
 		repl.Lessons = append(repl.Lessons, ex)
 	}
-	return []kit.Chapter{single, repl}
+	return []course.Chapter{single, repl}
 }
 
 func newCurriculum(w, h int, lang kit.Lang) (*curriculum.Model, *page.Common, *fakeProgress) {
 	return newCurriculumOf(curriculumChapters(), w, h, lang)
 }
 
-func newCurriculumOf(chapters []kit.Chapter, w, h int, lang kit.Lang) (*curriculum.Model, *page.Common, *fakeProgress) {
+func newCurriculumOf(
+	chapters []course.Chapter, w, h int, lang kit.Lang,
+) (*curriculum.Model, *page.Common, *fakeProgress) {
 	c := page.NewCommon(golden.PlainTheme(), lang)
 	c.SetSize(w, h)
 	c.Backend = "inproc"
 	l := &fakeProgress{finished: map[string]bool{"single/first watch": true}, passed: map[string]bool{"single/first watch write": true, "single/first watch read": true, "replication/l1 watch one": true}}
-	m := curriculum.New(c, chapters, l, func(ex kit.Exercise) string {
-		if len(ex.Needs) > 0 {
+	m := curriculum.New(c, chapters, l, func(ex course.Lesson) string {
+		if ex.ID == "single/password" {
 			return fmt.Sprintf(i18n.UnavailableOnBackend.In(c.Lang), c.Backend, i18n.CapabilityTexts[backend.CanPause].In(c.Lang))
 		}
 		return ""
@@ -144,7 +146,7 @@ func TestCurriculumScreens(t *testing.T) {
 
 // The real list, for a learner who has taken a lesson and some challenges.
 func TestRecordScreens(t *testing.T) {
-	all := exercises.Chapters()
+	all := exercises.ChapterSummaries()
 	lesson := all[0].Lessons[0]
 	challenge := all[len(all)-1].Lessons[0]
 	for _, size := range [][2]int{{80, 24}, {100, 32}, {160, 45}} {
@@ -281,7 +283,8 @@ func rowsOf(m *curriculum.Model) (ids []string) {
 }
 
 func TestEachLessonIsOfferedOnce(t *testing.T) {
-	m, _, _ := newCurriculumOf(append(exercises.Chapters(), play.Chapter()), 80, 24, kit.En)
+	chapters := exercises.SummarizeChapters(append(exercises.Chapters(), play.Chapter())...)
+	m, _, _ := newCurriculumOf(chapters, 80, 24, kit.En)
 	got := append(rowsOf(m), exercises.TourID)
 	m.Show(true, "")
 	got = append(got, rowsOf(m)...)
@@ -291,7 +294,7 @@ func TestEachLessonIsOfferedOnce(t *testing.T) {
 		}
 	}
 	var want []string
-	for _, ex := range exercises.All() {
+	for _, ex := range exercises.Summaries() {
 		want = append(want, ex.ID)
 	}
 	slices.Sort(got)
@@ -302,7 +305,7 @@ func TestEachLessonIsOfferedOnce(t *testing.T) {
 }
 
 func TestSearchCoversLibraryAndChallenges(t *testing.T) {
-	m, _, _ := newCurriculumOf(exercises.Chapters(), 80, 24, kit.En)
+	m, _, _ := newCurriculumOf(exercises.ChapterSummaries(), 80, 24, kit.En)
 	for id, fromChallenges := range map[string]bool{"trouble/no-quorum": false, "single/password": true} {
 		m.Show(fromChallenges, "")
 		if _, got := pressInCurriculum(m, "/", id, "enter"); got != (page.OpenLesson{ID: id}) {

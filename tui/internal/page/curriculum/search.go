@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/exercises/kit"
+	"redislab/exercises/course"
 	"redislab/exercises/walkthrough"
 	"redislab/tui/internal/page"
 )
@@ -22,19 +22,20 @@ func (m *Model) filter() {
 	if m.search.Text != "" {
 		chapters = m.Listed()
 	}
-	selected, all := m.Selected(), page.LessonsOf(chapters...)
-	matches := func(ex kit.Exercise) bool { return m.search.Matches(searchableTexts(ex)...) }
+	selected, all := m.Selected(), course.LessonsOf(chapters...)
+	matches := func(ex course.Lesson) bool { return m.search.Matches(searchableTexts(ex)...) }
 	if !slices.ContainsFunc(all, matches) {
 		ids := m.lessonsOfMatchingSections()
-		matches = func(ex kit.Exercise) bool { return ids[ex.ID] }
+		matches = func(ex course.Lesson) bool { return ids[ex.ID] }
 	}
 	if m.showsClosestMatches = !slices.ContainsFunc(all, matches); m.showsClosestMatches {
 		fewest := 1000
 		for _, ex := range all {
 			fewest = min(fewest, m.search.CountMissingWords(searchableTexts(ex)...))
 		}
-		if matches = func(ex kit.Exercise) bool { return m.search.CountMissingWords(searchableTexts(ex)...) == fewest }; fewest == len(strings.Fields(m.search.Text)) {
-			matches = func(ex kit.Exercise) bool { return m.search.MatchesWithTypo(ex.ID, ex.Title.En, ex.Summary.En) }
+		matches = func(ex course.Lesson) bool { return m.search.CountMissingWords(searchableTexts(ex)...) == fewest }
+		if fewest == len(strings.Fields(m.search.Text)) {
+			matches = func(ex course.Lesson) bool { return m.search.MatchesWithTypo(ex.ID, ex.Title.En, ex.Summary.En) }
 		}
 	}
 	m.lessons.Rows = nil
@@ -76,7 +77,7 @@ func (m *Model) lessonsOfMatchingSections() map[string]bool {
 	return ids
 }
 
-func searchableTexts(ex kit.Exercise) []string {
+func searchableTexts(ex course.Lesson) []string {
 	all := []string{ex.ID, ex.Title.En, ex.Title.Zh, ex.Summary.En, ex.Summary.Zh}
 	for _, st := range ex.Steps {
 		all = append(all, st.Title.En, st.Title.Zh)

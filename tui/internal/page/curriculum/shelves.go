@@ -6,38 +6,36 @@ import (
 	"redislab/exercises"
 	"redislab/exercises/course"
 	"redislab/exercises/documents"
-	"redislab/exercises/kit"
-	"redislab/tui/internal/page"
 )
 
 // shelves divides the lessons, so that each is offered in one place. The tour, the documents' main routes and the
 // playgrounds are only in all, because the start screen offers them.
 type shelves struct {
-	all, library, challenges []kit.Chapter
-	plan                     kit.Chapter // the zero value without a class plan
+	all, library, challenges []course.Chapter
+	plan                     course.Chapter // the zero value without a class plan
 }
 
 // shelve divides the chapters. A class with a plan has no start screen, so its library has everything.
-func shelve(chapters []kit.Chapter, hasPlan bool) shelves {
+func shelve(chapters []course.Chapter, hasPlan bool) shelves {
 	if hasPlan {
 		return shelves{all: chapters, library: chapters, plan: chapters[0]}
 	}
 	return shelves{
 		all:        chapters,
 		library:    keepLessons(chapters, isInLibrary),
-		challenges: keepLessons(chapters, func(ex kit.Exercise) bool { return ex.Challenge }),
+		challenges: keepLessons(chapters, func(ex course.Lesson) bool { return ex.Challenge }),
 	}
 }
 
-func isInLibrary(ex kit.Exercise) bool {
+func isInLibrary(ex course.Lesson) bool {
 	isOnTheWay := ex.ID == exercises.TourID || ex.Chapter == documents.ChapterID || ex.Challenge
 	return !isOnTheWay && !ex.Free
 }
 
 // keepLessons returns the chapters with only some of their lessons, and without the chapters that this empties.
-func keepLessons(chapters []kit.Chapter, keep func(kit.Exercise) bool) (kept []kit.Chapter) {
+func keepLessons(chapters []course.Chapter, keep func(course.Lesson) bool) (kept []course.Chapter) {
 	for _, ch := range chapters {
-		ch.Lessons = slices.DeleteFunc(slices.Clone(ch.Lessons), func(ex kit.Exercise) bool { return !keep(ex) })
+		ch.Lessons = slices.DeleteFunc(slices.Clone(ch.Lessons), func(ex course.Lesson) bool { return !keep(ex) })
 		if len(ch.Lessons) > 0 {
 			kept = append(kept, ch)
 		}
@@ -45,23 +43,25 @@ func keepLessons(chapters []kit.Chapter, keep func(kit.Exercise) bool) (kept []k
 	return kept
 }
 
-func hasLesson(id string, chapters ...kit.Chapter) bool {
-	return slices.ContainsFunc(chapters, func(ch kit.Chapter) bool {
-		return slices.ContainsFunc(ch.Lessons, func(ex kit.Exercise) bool { return ex.ID == id })
+func hasLesson(id string, chapters ...course.Chapter) bool {
+	return slices.ContainsFunc(chapters, func(ch course.Chapter) bool {
+		return slices.ContainsFunc(ch.Lessons, func(ex course.Lesson) bool { return ex.ID == id })
 	})
 }
 
 // Library returns the chapters of the library.
-func (m Model) Library() []kit.Chapter { return m.shelves.library }
+func (m Model) Library() []course.Chapter { return m.shelves.library }
 
 // Challenges returns the lessons that are listed as challenges.
-func (m Model) Challenges() []kit.Exercise { return page.LessonsOf(m.shelves.challenges...) }
+func (m Model) Challenges() []course.Lesson { return course.LessonsOf(m.shelves.challenges...) }
 
 // Listed returns the chapters of the library, and then those of the challenges.
-func (m Model) Listed() []kit.Chapter { return slices.Concat(m.shelves.library, m.shelves.challenges) }
+func (m Model) Listed() []course.Chapter {
+	return slices.Concat(m.shelves.library, m.shelves.challenges)
+}
 
 // shown returns the chapters that the page lists while nothing is searched for.
-func (m Model) shown() []kit.Chapter {
+func (m Model) shown() []course.Chapter {
 	if m.showsChallenges {
 		return m.shelves.challenges
 	}
@@ -75,7 +75,7 @@ func (m Model) CourseOf(lessonID string) (c course.Course) {
 	case hasLesson(lessonID, s.plan):
 		return course.Of(s.plan.Lessons...)
 	case hasLesson(lessonID, s.library...):
-		return course.Of(page.LessonsOf(s.library...)...)
+		return course.Of(course.LessonsOf(s.library...)...)
 	case hasLesson(lessonID, s.challenges...):
 		c, _ = course.Find(exercises.Courses(), exercises.ChallengesID)
 		return c

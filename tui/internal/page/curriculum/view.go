@@ -9,6 +9,7 @@ import (
 	"github.com/charmbracelet/bubbles/progress"
 	"github.com/muesli/termenv"
 
+	"redislab/exercises/course"
 	"redislab/exercises/kit"
 	"redislab/tui/internal/draw/topo"
 	"redislab/tui/internal/page"
@@ -45,7 +46,7 @@ func (m Model) title() string {
 
 func (m Model) header() string {
 	c := m.common
-	lessons := slices.DeleteFunc(page.LessonsOf(m.shown()...), func(ex kit.Exercise) bool { return ex.Free })
+	lessons := slices.DeleteFunc(course.LessonsOf(m.shown()...), func(ex course.Lesson) bool { return ex.Free })
 	done, all := m.CountFinished(lessons), len(lessons)
 	mode := i18n.ModeKeyLabel.In(c.Lang) + i18n.Colon.In(c.Lang) + c.NameOfMode(c.Mode)
 	if c.MustAskMode || m.showsChallenges { // challenges are the same in every mode
@@ -138,7 +139,7 @@ func (m Model) drawRow(i, width int) string {
 }
 
 // statusMark returns the sign for a lesson's state.
-func (m Model) statusMark(ex kit.Exercise) string {
+func (m Model) statusMark(ex course.Lesson) string {
 	t := m.common.Theme
 	switch {
 	case ex.Free:
@@ -155,7 +156,7 @@ func (m Model) statusMark(ex kit.Exercise) string {
 
 // progressText says how far the learner got: the points of a challenge, the modes in which a lesson was finished, or the
 // number of passed steps.
-func (m Model) progressText(ex kit.Exercise) string {
+func (m Model) progressText(ex course.Lesson) string {
 	if points := m.progress.Points(ex.ID); points > 0 {
 		return fmt.Sprintf(i18n.PointsFmt.For(points).In(m.common.Lang), points)
 	}
@@ -209,7 +210,7 @@ func (m Model) drawDetails(width, height int) []string {
 
 // factLines returns the lesson's facts: one line, or more on a wide screen. If the learner has taken the lesson there is a
 // line about that, and if it cannot run here, a line that says why.
-func (m Model) factLines(ex kit.Exercise, width int) []string {
+func (m Model) factLines(ex course.Lesson, width int) []string {
 	lang := m.common.Lang
 	parts := []string{fmt.Sprintf(i18n.NodesCount.In(lang), len(ex.Topology().Nodes))}
 	if !ex.Free {
@@ -243,7 +244,7 @@ func (m Model) factLines(ex kit.Exercise, width int) []string {
 // lessonTitles returns the titles of lessons, because the list never shows their IDs.
 func (m Model) lessonTitles(ids []string) []string {
 	var out []string
-	for _, ex := range page.LessonsOf(m.shelves.all...) {
+	for _, ex := range course.LessonsOf(m.shelves.all...) {
 		if slices.Contains(ids, ex.ID) {
 			out = append(out, "“"+ex.Title.In(m.common.Lang)+"”")
 		}
@@ -251,7 +252,7 @@ func (m Model) lessonTitles(ids []string) []string {
 	return out
 }
 
-func (m Model) countPassed(ex kit.Exercise) (n int) {
+func (m Model) countPassed(ex course.Lesson) (n int) {
 	for _, st := range ex.Steps {
 		if m.HasPassed(ex.ID, st.Name) {
 			n++
@@ -260,7 +261,7 @@ func (m Model) countPassed(ex kit.Exercise) (n int) {
 	return n
 }
 
-func (m Model) stepLines(ex kit.Exercise) []string {
+func (m Model) stepLines(ex course.Lesson) []string {
 	var lines []string
 	for i, st := range ex.Steps {
 		mark := "○"

@@ -2,7 +2,7 @@
 // the claims of those sections with our verdicts. Enter opens a section, or the step that tests a claim.
 // The key d lists the lessons that go deeper than a section's main route.
 //
-//	h := handout.New(common, exercises.Items(), exercises.Chapters(), learner)
+//	h := handout.New(common, exercises.Items(), exercises.ChapterSummaries(), learner)
 //	h.ShowDocument("document-2")
 //	cmd := h.HandleKey(key) // enter returns page.OpenSection or page.OpenLesson, q page.LeavePage
 package handout
@@ -13,7 +13,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises"
-	"redislab/exercises/kit"
+	"redislab/exercises/course"
 	"redislab/exercises/walkthrough"
 	"redislab/tui/internal/page"
 	"redislab/tui/internal/ui/i18n"
@@ -22,7 +22,7 @@ import (
 // Learner is the learner's progress, and what their backend can run.
 type Learner interface {
 	walkthrough.Learner
-	WhyNot(kit.Exercise) string // why a lesson can't run; "" if it can
+	WhyNot(course.Lesson) string // why a lesson can't run; "" if it can
 }
 
 // Model is the page.
@@ -32,7 +32,7 @@ type Model struct {
 	keys    page.KeyMap
 	learner Learner
 	claims  map[int]exercises.Item
-	lessons []kit.Exercise
+	lessons []course.Lesson
 
 	notice       string // shown until the next key
 	list         page.List[row]
@@ -44,12 +44,12 @@ type Model struct {
 }
 
 // New returns the page, with the claims of all documents. chapters has the lessons that prove the claims.
-func New(c *page.Common, claims []exercises.Item, chapters []kit.Chapter, learner Learner) *Model {
+func New(c *page.Common, claims []exercises.Item, chapters []course.Chapter, learner Learner) *Model {
 	m := &Model{common: c, keys: page.HandoutKeys(), learner: learner, claims: map[int]exercises.Item{}, showsClaims: true}
 	for _, it := range claims {
 		m.claims[it.Number] = it
 	}
-	m.lessons = page.LessonsOf(chapters...)
+	m.lessons = course.LessonsOf(chapters...)
 	m.filter()
 	return m
 }

@@ -8,6 +8,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises"
+	"redislab/exercises/course"
 	"redislab/exercises/documents"
 	"redislab/exercises/kit"
 	"redislab/tui/internal/page"
@@ -20,8 +21,8 @@ var missingCapability string // what missing returns for every lesson
 // learner has passed the first two steps of the second document's own cluster.
 type learner struct{}
 
-func (learner) WhyNot(kit.Exercise) string { return missingCapability }
-func (learner) CanRun(kit.Exercise) bool   { return missingCapability == "" }
+func (learner) WhyNot(course.Lesson) string { return missingCapability }
+func (learner) CanRun(course.Lesson) bool   { return missingCapability == "" }
 func (learner) HasPassed(lesson, step string) bool {
 	return lesson == documents.ResizeID && (step == "start" || step == "create")
 }
@@ -29,7 +30,7 @@ func (learner) HasPassed(lesson, step string) bool {
 func newHandout(w, h int, lang kit.Lang) *handout.Model {
 	c := page.NewCommon(golden.PlainTheme(), lang)
 	c.SetSize(w, h)
-	return handout.New(c, exercises.Items(), exercises.Chapters(), learner{})
+	return handout.New(c, exercises.Items(), exercises.ChapterSummaries(), learner{})
 }
 
 // pressInHandout presses keys. "enter" and the like are single keys; any other text is typed.
@@ -87,7 +88,7 @@ func TestProofIsOneKeyAway(t *testing.T) {
 // Every listed claim has a step that proves it.
 func TestEveryClaimHasAProvingStep(t *testing.T) {
 	c := page.NewCommon(golden.PlainTheme(), kit.En)
-	chapters := exercises.Chapters()
+	chapters := exercises.ChapterSummaries()
 	for _, it := range exercises.Items() {
 		m := handout.New(c, []exercises.Item{it}, chapters, learner{})
 		if _, msg := pressInHandout(m, "enter"); msg == nil {

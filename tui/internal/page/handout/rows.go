@@ -15,7 +15,7 @@ type row struct {
 	section *walkthrough.Section // nil for a heading; for a claim, the section that makes it
 	open    page.OpenSection     // opens that section
 	claim   int                  // 0 for none
-	deeper  *kit.Exercise        // nil for none
+	deeper  *course.Lesson       // nil for none
 }
 
 // Heading reports whether the row can't be selected.

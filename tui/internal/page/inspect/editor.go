@@ -68,7 +68,7 @@ func (m *Model) edit(msg tea.KeyMsg) page.Action {
 			return page.NoAction
 		}
 		text := strings.TrimRight(e.area.Value(), "\n") + "\n"
-		if err := m.lab.Parts().Commands.SaveConfig(m.node.Part(), text); err != nil {
+		if err := m.save(m.node, text); err != nil {
 			m.notice = say.In(lang, err)
 			return page.NoAction
 		}

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"redislab/lab"
 	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/node/redis/event"
@@ -45,7 +44,7 @@ func explainLog(log []string, namesIn func(text string) string, lang say.Lang, n
 }
 
 // namesOfLab returns the nodes of a lab whose address or cluster ID is in a text.
-func namesOfLab(text string, nodes []*lab.Node) (names string) {
+func namesOfLab(text string, nodes []Node) (names string) {
 	text = strings.ReplaceAll(text, ":", " ") + " "
 	for _, n := range nodes {
 		if strings.Contains(text, fmt.Sprintf(" %s %d ", n.Host(), n.Port())) {

@@ -1,6 +1,6 @@
 // Package inspect shows one node on the whole page: its log with explanations, its configuration file, INFO and its files.
 //
-//	m := inspect.New(common, l, l.Node("node-1"))
+//	m := inspect.New(common, l.MustNode("node-1").Part(), l.Parts().Fleet.Nodes, l.Parts().Commands.SaveConfig)
 //	cmd := m.Refresh(ctx) // returns a Snapshot for m.Show
 package inspect
 
@@ -15,7 +15,6 @@ import (
 
 	"github.com/charmbracelet/lipgloss"
 
-	"redislab/lab"
 	"redislab/lab/say"
 	"redislab/tui/internal/page"
 	"redislab/tui/internal/ui/i18n"
@@ -34,7 +33,7 @@ const (
 
 // subject is what the page shows.
 type subject struct {
-	node *lab.Node
+	node Node
 	tab  tab
 }
 
@@ -42,7 +41,8 @@ type subject struct {
 type Model struct {
 	subject
 	common *page.Common
-	lab    *lab.Lab
+	nodes  func() []Node
+	save   func(Node, string) error
 	shown  Snapshot
 	pager  widget.Pager
 	editor *editor // nil unless the learner edits the configuration
@@ -51,18 +51,27 @@ type Model struct {
 	HidesState bool // the title doesn't say whether the node runs
 }
 
-// New returns an inspector at a node's log.
-func New(c *page.Common, l *lab.Lab, n *lab.Node) *Model {
-	return &Model{subject: subject{node: n}, common: c, lab: l}
+// New returns an inspector at a node's log. nodes returns the lab's present nodes, and saveConfig replaces a node's
+// configuration file.
+func New[N Node](c *page.Common, open N, nodes func() []N, saveConfig func(N, string) error) *Model {
+	m := &Model{subject: subject{node: open}, common: c}
+	m.save = func(n Node, text string) error { return saveConfig(n.(N), text) }
+	m.nodes = func() (all []Node) {
+		for _, n := range nodes() {
+			all = append(all, n)
+		}
+		return all
+	}
+	return m
 }
 
 // Node returns the open node.
-func (m *Model) Node() *lab.Node { return m.node }
+func (m *Model) Node() Node { return m.node }
 
 // Refresh returns the command that reads the open tab again. The notes replace the usual ones in the log.
 func (m *Model) Refresh(ctx context.Context, notes ...Note) tea.Cmd {
-	s, l, lang := m.subject, m.lab, m.common.Lang
-	return func() tea.Msg { return s.read(ctx, l, lang, notes) }
+	s, nodes, lang := m.subject, m.nodes, m.common.Lang
+	return func() tea.Msg { return s.read(ctx, nodes(), lang, notes) }
 }
 
 // Show takes a snapshot, unless the learner has moved on or is reading older lines of the log.
@@ -115,7 +124,7 @@ func (m *Model) HandleKey(msg tea.KeyMsg) page.Action {
 	case "shift+tab":
 		m.tab = (m.tab + tabCount - 1) % tabCount
 	case "left", "right":
-		nodes := m.lab.Nodes()
+		nodes := m.nodes()
 		step := map[string]int{"left": len(nodes) - 1, "right": 1}[key]
 		m.node = nodes[(max(0, slices.Index(nodes, m.node))+step)%len(nodes)]
 	case "e":

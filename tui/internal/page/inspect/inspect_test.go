@@ -28,7 +28,8 @@ func onCluster(t *testing.T, test func(*testing.T, *lab.Lab, inspector)) {
 	inproc.Simulate(t, lab.Cluster(3, 1), func(t *testing.T, l *lab.Lab) {
 		common := page.NewCommon(golden.PlainTheme(), say.En)
 		common.SetSize(200, 80)
-		test(t, l, inspector{inspect.New(common, l, l.MustNode("node-1")), t})
+		m := inspect.New(common, l.MustNode("node-1").Part(), l.Parts().Fleet.Nodes, l.Parts().Commands.SaveConfig)
+		test(t, l, inspector{m, t})
 	})
 }
 

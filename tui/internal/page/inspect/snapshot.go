@@ -11,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"redislab/lab"
 	"redislab/lab/base/textfile"
 	"redislab/lab/say"
 	"redislab/lab/view"
@@ -42,17 +41,16 @@ const (
 	removed
 )
 
-func (s subject) read(ctx context.Context, l *lab.Lab, lang say.Lang, notes []Note) Snapshot {
+func (s subject) read(ctx context.Context, nodes []Node, lang say.Lang, notes []Note) Snapshot {
 	n, shot := s.node, Snapshot{subject: s}
 	var command string
 	switch s.tab {
 	case logTab:
-		nodes := l.Nodes()
 		namesIn := func(text string) string { return namesOfLab(text, nodes) }
-		shot.lines, command = explainLog(n.Logs(), namesIn, lang, notes...), "tail -f "+pathInLab(n, n.Part().LogFile())
+		shot.lines, command = explainLog(n.Logs(), namesIn, lang, notes...), "tail -f "+pathInLab(n, n.LogFile())
 	case configTab:
 		text, _ := os.ReadFile(n.ConfigFile()) // a missing file shows as empty
-		shot.lines, command = markRewrites(n.Part().SavedConfig(), string(text)), "cat "+n.ID()+"/"+filepath.Base(n.ConfigFile())
+		shot.lines, command = markRewrites(n.SavedConfig(), string(text)), "cat "+n.ID()+"/"+filepath.Base(n.ConfigFile())
 	case infoTab:
 		shot.lines, command = readInfo(ctx, n, lang), fmt.Sprintf("redis-cli -h %s -p %d INFO", n.Host(), n.Port())
 	case filesTab:
@@ -69,7 +67,7 @@ func (s subject) read(ctx context.Context, l *lab.Lab, lang say.Lang, notes []No
 }
 
 // pathInLab returns a path as seen from the folder that holds the folders of all nodes.
-func pathInLab(n *lab.Node, path string) string {
+func pathInLab(n Node, path string) string {
 	inNode, _ := filepath.Rel(n.Dir(), path) // both are in the lab's folder
 	return filepath.ToSlash(filepath.Join(n.ID(), inNode))
 }
@@ -107,14 +105,14 @@ func markRewrites(saved, now string) (lines []line) {
 	return lines
 }
 
-func readInfo(ctx context.Context, n *lab.Node, lang say.Lang) []line {
+func readInfo(ctx context.Context, n Node, lang say.Lang) []line {
 	noReply := func(why string) []line { return []line{{fmt.Sprintf(i18n.InspectNoInfoFmt.In(lang), why), faint}} }
 	if state := n.State(); state != view.StateUp {
 		return noReply(i18n.NodeStateNames[state].In(lang))
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
-	replies, err := n.Part().Probe(ctx, []string{"INFO"})
+	replies, err := n.Probe(ctx, []string{"INFO"})
 	if err != nil {
 		return noReply(say.In(lang, err))
 	}

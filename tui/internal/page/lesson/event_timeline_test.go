@@ -100,6 +100,6 @@ type clocklessSession struct{ Session }
 
 func (clocklessSession) Clock() (clock.Control, bool) { return nil, false }
 
-func oneStepVisit() page.Visit {
-	return page.Visit{Lesson: kit.Exercise{Topology: lab.Single, Steps: make([]kit.Step, 1)}}
+func oneStepVisit() Visit {
+	return Visit{Lesson: kit.Exercise{Topology: lab.Single, Steps: make([]kit.Step, 1)}}
 }

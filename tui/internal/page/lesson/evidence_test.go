@@ -84,7 +84,7 @@ func startLessonReaderOn(t testing.TB, ex kit.Exercise, mode kit.Mode, b backend
 	r := &lessonReader{driver: &driver{t: t, common: c, rec: &recorder{}}, ex: ex, places: map[string]string{}}
 	r.session = session.NewRegistry().Open(ex, b, mode, kit.En)
 	open := func(kit.Exercise) (lesson.Session, error) { return r.session, nil }
-	r.m = lesson.New(c, page.Visit{Lesson: ex}, open, r.rec)
+	r.m = lesson.New(c, lesson.Visit{Lesson: ex}, open, r.rec)
 	t.Cleanup(func() {
 		r.m.CancelBackgroundWork()
 		if err := r.session.Close(); err != nil {

@@ -13,6 +13,7 @@ import (
 	"redislab/lab/view"
 	"redislab/lab/view/rule"
 	"redislab/tui/internal/draw/topo"
+	"redislab/tui/internal/page/inspect"
 	"redislab/tui/internal/ui/i18n"
 )
 
@@ -369,7 +370,7 @@ func (m *menusModel) linkLabel(f faultMenuItem, l [2]string) string {
 }
 
 // openFaultsOf opens a menu of the faults that need no other target than this node.
-func (m *menusModel) openFaultsOf(n *lab.Node) {
+func (m *menusModel) openFaultsOf(n inspect.Node) {
 	lang := m.common.Lang
 	if m.run.busy() {
 		m.notice.say(i18n.NotPossibleNow)

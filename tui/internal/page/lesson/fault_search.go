@@ -10,10 +10,18 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/exercises/play"
+	"redislab/lab"
 	"redislab/lab/explore"
+	"redislab/lab/say"
 	"redislab/tui/internal/lesson/step"
 	"redislab/tui/internal/ui/i18n"
 )
+
+// FaultSearcher searches a topology for faults that lose a write of the lab's own program. It calls progress after each
+// schedule.
+type FaultSearcher func(
+	ctx context.Context, t lab.Topology, b explore.Budget, lang say.Lang, progress func(explore.Report),
+) (explore.Report, error)
 
 // openSearchMenu asks how much a search may break. The search has labs of its own, with the settings that this one
 // began with.
@@ -27,7 +35,8 @@ func (m *Model) openSearchMenu() {
 }
 
 func (m *Model) startFaultSearch(budget explore.Budget) tea.Cmd {
-	search, topology, lang, progress := m.common.SearchFaults, m.seen.topologySpec, m.common.Lang, new(atomic.Pointer[explore.Report])
+	search, topology, lang := m.SearchFaults, m.seen.topologySpec, m.common.Lang
+	progress := new(atomic.Pointer[explore.Report])
 	m.searchProgress = progress
 	return m.step.startCommand(func(ctx context.Context, _ Session) operationDoneMsg {
 		r, err := search(ctx, topology, budget, lang, func(r explore.Report) { progress.Store(&r) })

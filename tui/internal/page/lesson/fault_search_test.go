@@ -12,7 +12,6 @@ import (
 	"redislab/lab/commands"
 	"redislab/lab/explore"
 	"redislab/lab/say"
-	"redislab/tui/internal/page"
 	"redislab/tui/internal/page/lesson"
 )
 
@@ -23,8 +22,8 @@ func findNothing(context.Context, lab.Topology, explore.Budget, say.Lang, func(e
 func TestClassIsNotOfferedTheSearch(t *testing.T) {
 	for lang, word := range map[kit.Lang]string{kit.En: "search", kit.Zh: "搜索"} {
 		d := newPlayDriver(t, lang, 160, 45)
-		d.common.SearchFaults = nil
-		d.m = lesson.New(d.common, page.Visit{Lesson: play.On(lab.Sentinel(3, 2), lab.Scenario{})}, d.s.Open, d.rec)
+		d.common.CanSearch = false
+		d.m = lesson.New(d.common, lesson.Visit{Lesson: play.On(lab.Sentinel(3, 2), lab.Scenario{})}, d.s.Open, d.rec)
 		d.start().press("/x", "esc")
 		if view := d.m.View(); strings.Contains(view, word) || !strings.Contains(view, "`/r`") {
 			t.Errorf("want the whole text, without %q:\n%s", word, view)
@@ -36,7 +35,9 @@ func TestClassIsNotOfferedTheSearch(t *testing.T) {
 
 func TestSearchFromAPlayground(t *testing.T) {
 	d := newPlayDriver(t, kit.En, 80, 24).start()
-	d.common.SearchFaults = func(_ context.Context, _ lab.Topology, b explore.Budget, _ say.Lang, progress func(explore.Report)) (explore.Report, error) {
+	d.m.SearchFaults = func(
+		_ context.Context, _ lab.Topology, b explore.Budget, _ say.Lang, progress func(explore.Report),
+	) (explore.Report, error) {
 		r := explore.Report{Tried: 7, Wanted: 300, Faults: 9}
 		progress(r)
 		d.wantText("7 of 300 schedules, 9 faults")

@@ -94,7 +94,7 @@ func (w *wanderer) open(s kept.Start) {
 	c := page.NewCommon(golden.PlainTheme(), kit.En)
 	c.SetSize(100, 50)
 	c.Mode, c.Seed = kit.Watch, w.seed
-	w.m = lesson.New(c, page.Visit{Lesson: w.ex, Step: min(s.Step, len(w.ex.Steps)-1)}, w.openSession, w.rec)
+	w.m = lesson.New(c, lesson.Visit{Lesson: w.ex, Step: min(s.Step, len(w.ex.Steps)-1)}, w.openSession, w.rec)
 	if w.history != nil {
 		w.m.KeepNodes(w.history, s)
 	}

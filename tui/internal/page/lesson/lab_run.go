@@ -40,7 +40,7 @@ func HandleOrphanedMsg(msg tea.Msg) tea.Cmd {
 // labRun owns the session, from the start of its lab to the shutdown, and the one operation that may run on it in the background.
 type labRun struct {
 	common *page.Common
-	visit  page.Visit
+	visit  Visit
 
 	session      Session       // nil while no lab runs
 	sessionToken sessionToken  // identifies the session, so that messages of older ones can be dropped

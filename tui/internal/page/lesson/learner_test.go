@@ -73,7 +73,7 @@ func startLearner(t *testing.T, ex kit.Exercise, route *course.Course, h habits,
 	c := page.NewCommon(golden.PlainTheme(), h.lang)
 	c.SetSize(h.width, h.height)
 	c.Mode = h.mode
-	visit := page.Visit{Lesson: ex, Course: course.Course{IsScene: h.mode == kit.Watch}}
+	visit := lesson.Visit{Lesson: ex, Course: course.Course{IsScene: h.mode == kit.Watch}}
 	if route != nil {
 		visit.Course = *route
 	}

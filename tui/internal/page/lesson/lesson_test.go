@@ -135,20 +135,21 @@ func newDriverOf(t *testing.T, ex kit.Exercise, mode kit.Mode, lang kit.Lang, w,
 	t.Helper()
 	c := page.NewCommon(golden.PlainTheme(), lang)
 	c.SetSize(w, h)
-	c.Mode, c.Backend, c.SearchFaults = mode, "inproc", findNothing
+	c.Mode, c.Backend, c.CanSearch = mode, "inproc", true
 	c.WrapWaitingCmd = func(tea.Cmd) tea.Cmd { return nil }
 	s := fake.New(ex)
 	s.LabClock = clock.NewControlled()
 	s.ProseByLang = map[kit.Lang]string{kit.En: proseEn, kit.Zh: proseZh}
 	prepare(s)
 	d := &driver{t: t, common: c, s: s, rec: &recorder{}}
-	d.m = lesson.New(c, page.Visit{Lesson: ex}, s.Open, d.rec)
+	d.m = lesson.New(c, lesson.Visit{Lesson: ex}, s.Open, d.rec)
+	d.m.SearchFaults = findNothing
 	return d
 }
 
 // reopen opens the lesson once more, for a learner who comes back.
 func (d *driver) reopen(ex kit.Exercise) *driver {
-	d.m = lesson.New(d.common, page.Visit{Course: d.course, Lesson: ex}, d.s.Open, d.rec)
+	d.m = lesson.New(d.common, lesson.Visit{Course: d.course, Lesson: ex}, d.s.Open, d.rec)
 	return d.start()
 }
 

@@ -20,6 +20,8 @@ import (
 // Model is the page. It lays its parts out and passes keys and messages to them. A step's progress belongs to
 // package step, and the learner's saved nodes to ownNodes.
 type Model struct {
+	SearchFaults FaultSearcher // must be set if the Common says CanSearch
+
 	common      *page.Common
 	openSession func(kit.Exercise) (Session, error)
 
@@ -48,7 +50,7 @@ type Model struct {
 }
 
 // New returns the page. Init then starts the lab at the visit's step.
-func New(c *page.Common, v page.Visit, open func(kit.Exercise) (Session, error), r ProgressRecorder) *Model {
+func New(c *page.Common, v Visit, open func(kit.Exercise) (Session, error), r ProgressRecorder) *Model {
 	run, seen, notice, mode := &labRun{common: c, visit: v}, &labState{}, &noticeLine{common: c}, v.Mode(c.Mode)
 	m := &Model{common: c, openSession: open, run: run, seen: seen, notice: notice}
 	m.isResumed = v.Step > 0 && !v.CannotResume

@@ -95,7 +95,7 @@ func (m *stepModel) taskLines(s transcript.Style) []string {
 	case m.run.busy() || m.console.Busy() || len(offered) > 0 && m.console.Empty():
 		return nil
 	case len(offered) > 0:
-		return transcript.Offer{Label: i18n.NextLineLabel, Commands: offered}.Lines(s)
+		return offerOf(i18n.NextLineLabel, offered).Lines(s)
 	case m.IsInProgress() && m.HidesSolution() && !m.IsRepairing():
 		return transcript.Message{Tone: transcript.Quiet, Text: m.NextHelp()}.Lines(s)
 	}
@@ -103,7 +103,7 @@ func (m *stepModel) taskLines(s transcript.Style) []string {
 	if m.LooksAround() {
 		label = i18n.TryLabel
 	}
-	return transcript.Offer{Label: label, Commands: m.listedLines()}.Lines(s)
+	return offerOf(label, m.listedLines()).Lines(s)
 }
 
 // listedLines returns the first of the visible lines.
@@ -182,4 +182,12 @@ func (m *stepModel) startErrorLines(w int) []string {
 		reason = kit.FailureText(m.Err()).In(lang)
 	}
 	return append([]string{m.common.Theme.Bad.Render(i18n.StartFailed.In(lang))}, widget.WrapLines(reason, w)...)
+}
+
+func offerOf(label kit.Text, lines []kit.Cmd) transcript.Offer {
+	offer := transcript.Offer{Label: label}
+	for _, c := range lines {
+		offer.Inputs = append(offer.Inputs, c.Input())
+	}
+	return offer
 }

@@ -14,7 +14,7 @@ func (m *Model) openNode(id string) tea.Cmd {
 	if l == nil || m.step.IsClosing() || l.Node(id) == nil {
 		return nil
 	}
-	m.inspector = inspect.New(m.common, l, l.Node(id))
+	m.inspector = inspect.New(m.common, l.Node(id).Part(), l.Parts().Fleet.Nodes, l.Parts().Commands.SaveConfig)
 	return m.refreshInspector()
 }
 

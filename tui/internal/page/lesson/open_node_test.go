@@ -14,7 +14,6 @@ import (
 	"redislab/lab/inproc"
 	"redislab/lab/view"
 	"redislab/tui/internal/lesson/session"
-	"redislab/tui/internal/page"
 	"redislab/tui/internal/page/lesson"
 	"redislab/tui/internal/testkit/golden"
 )
@@ -80,7 +79,7 @@ func newFirstLessonDriver(t *testing.T) (*driver, *[]labOwner) {
 	t.Helper()
 	var opened []labOwner
 	d := newDriver(t, kit.Do, kit.En, 120, 40)
-	visit := page.Visit{Lesson: exercises.BuildPath().Lessons[0]}
+	visit := lesson.Visit{Lesson: exercises.BuildPath().Lessons[0]}
 	d.m = lesson.New(d.common, visit, func(ex kit.Exercise) (lesson.Session, error) {
 		s := session.NewRegistry().Open(ex, inproc.Sim(), kit.Do, kit.En)
 		opened = append(opened, s)

@@ -16,7 +16,7 @@ func (m *Model) Traits() page.Traits {
 }
 
 // Visit returns what the page was created with.
-func (m *Model) Visit() page.Visit { return m.run.visit }
+func (m *Model) Visit() Visit { return m.run.visit }
 
 // HandleKey implements page.Page.
 func (m *Model) HandleKey(key tea.KeyMsg) tea.Cmd {

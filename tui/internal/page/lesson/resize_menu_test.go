@@ -36,7 +36,7 @@ func newResizer(t *testing.T, kind string) *resizer {
 		r.session = reg.Open(ex, inproc.Sim(), kit.Do, kit.En)
 		return r.session, nil
 	}
-	r.m = lesson.New(c, page.Visit{Lesson: play.On(topology, lab.Scenario{})}, open, r.rec)
+	r.m = lesson.New(c, lesson.Visit{Lesson: play.On(topology, lab.Scenario{})}, open, r.rec)
 	t.Cleanup(func() {
 		r.m.CancelBackgroundWork()
 		if err := reg.CloseAll(); err != nil {

@@ -145,7 +145,7 @@ func TestRoomToReadOnAllRoutes(t *testing.T) {
 	testset.Release.Only(t)
 	lessons := []kit.Exercise{lessonByID(exercises.TourID)}
 	for _, route := range walkthrough.Routes() {
-		lessons = append(lessons, route.Lessons()...)
+		lessons = append(lessons, exercises.Pick(exercises.All(), route.Lessons())...)
 	}
 	for lang, before := range map[kit.Lang][3]int{kit.En: {31, 42, 42}, kit.Zh: {24, 41, 38}} {
 		t.Run(string(lang), func(t *testing.T) {

@@ -118,7 +118,7 @@ func newPlaygroundDriverOn(t *testing.T, b *inproc.Backend, name string, checked
 	s := session.NewRegistry().Open(ex, b, kit.Do, kit.En)
 	d := &driver{t: t, common: c, rec: &recorder{}}
 	open := func(kit.Exercise) (lesson.Session, error) { return s, nil }
-	d.m = lesson.New(c, page.Visit{Lesson: ex}, open, d.rec)
+	d.m = lesson.New(c, lesson.Visit{Lesson: ex}, open, d.rec)
 	t.Cleanup(func() {
 		d.m.CancelBackgroundWork()
 		if err := s.Close(); err != nil {

@@ -4,7 +4,7 @@
 //
 // It drives a Session. In the real program, the Session is a kit.Runner on a lab; tests use a fake without nodes:
 //
-//	m := lesson.New(common, page.Visit{Lesson: exercise}, openSession, store)
+//	m := lesson.New(common, lesson.Visit{Lesson: exercise}, openSession, store)
 //	cmd := m.Init()               // starts the lab in the background
 //	screen := m.View()
 //

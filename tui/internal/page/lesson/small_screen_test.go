@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"redislab/exercises"
 	"redislab/exercises/documents"
 	"redislab/exercises/kit"
 	"redislab/exercises/walkthrough"
@@ -34,7 +35,7 @@ func TestStepsKeepTheirStartOnASmallScreen(t *testing.T) {
 		steps := 0
 		for _, id := range []string{"document-4", "document-5"} {
 			route, _ := walkthrough.FindRoute(id)
-			for _, ex := range route.Lessons() {
+			for _, ex := range exercises.Pick(exercises.All(), route.Lessons()) {
 				for name, screen := range lastScreensOf(t, ex, lang) {
 					steps++
 					if strings.Contains(screen, "▲ pgup") {

@@ -205,10 +205,11 @@ func keysFor(c *page.Common, ex kit.Exercise, mode kit.Mode) page.KeyMap {
 	case ex.ID == play.OwnNodesID:
 		return page.PlaygroundKeys().Without(page.SaveScenario, page.SaveTest, page.SearchFaults)
 	case ex.Free:
-		return slices.DeleteFunc(page.PlaygroundKeys(), func(b page.Binding) bool { return b.Action == page.SearchFaults && c.SearchFaults == nil })
+		isMissing := func(b page.Binding) bool { return b.Action == page.SearchFaults && !c.CanSearch }
+		return slices.DeleteFunc(page.PlaygroundKeys(), isMissing)
 	case ex.Shown:
 		return page.DemoKeys()
-	case ex.Challenge && ex.Searchable && c.SearchFaults != nil:
+	case ex.Challenge && ex.Searchable && c.CanSearch:
 		return append(page.KeyMap{page.FaultSearchKey()}, page.ChallengeKeys()...)
 	case ex.Challenge:
 		return page.ChallengeKeys()

@@ -246,7 +246,7 @@ func (m *stepText) writeHint(n int) {
 		m.log.Add(m.prose(hints[number-1]))
 	}
 	if n == 1 {
-		m.log.Add(transcript.Offer{Label: i18n.TryLabel, Commands: m.Looks()})
+		m.log.Add(offerOf(i18n.TryLabel, m.Looks()))
 	}
 }
 
@@ -301,7 +301,7 @@ var searchOfferPattern = regexp.MustCompile("[;；,，][^;；,，\n]*`/x`[^.。\
 
 // stripSearchOffer removes the offer to search from a text, if the learner may not search.
 func (m *stepText) stripSearchOffer(text string) string {
-	if m.common.SearchFaults != nil || !m.Lesson().Free && !m.Lesson().Searchable {
+	if m.common.CanSearch || !m.Lesson().Free && !m.Lesson().Searchable {
 		return text
 	}
 	return searchOfferPattern.ReplaceAllString(text, "")

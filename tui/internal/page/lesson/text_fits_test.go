@@ -52,7 +52,7 @@ func (r textOnlySession) Expand(text string) string {
 }
 
 // showStep returns a page at the beginning of a step, which waits for the answer or for the first line.
-func showStep(t *testing.T, c *page.Common, v page.Visit) *Model {
+func showStep(t *testing.T, c *page.Common, v Visit) *Model {
 	ex, index := v.Lesson, v.Step
 	prose, err := ex.Page(c.Lang)
 	if err != nil {
@@ -93,7 +93,7 @@ func TestEveryStepIsVisible(t *testing.T) {
 			for i, step := range ex.Steps {
 				for _, size := range [][2]int{{80, 24}, {120, 40}} {
 					c.SetSize(size[0], size[1])
-					if missing := showStep(t, c, page.Visit{Lesson: ex, Step: i}).firstHiddenText(); missing != "" {
+					if missing := showStep(t, c, Visit{Lesson: ex, Step: i}).firstHiddenText(); missing != "" {
 						t.Errorf("%v: %s, step %s: %q is not on the screen", size, kit.ProseFile(ex.ID, lang), step.Name, missing)
 					}
 				}
@@ -123,7 +123,7 @@ func (m *Model) firstHiddenText() string {
 func TestALargerScreenShowsNoLess(t *testing.T) {
 	for _, ex := range exercises.All() {
 		c := page.NewCommon(golden.PlainTheme(), kit.En)
-		m := New(c, page.Visit{Lesson: ex}, nil, nil)
+		m := New(c, Visit{Lesson: ex}, nil, nil)
 		roomAt := func(w, h int) []int {
 			c.SetSize(w, h)
 			m.SetSize()
@@ -159,7 +159,7 @@ func TestHandsOnStepsFitAWideScreen(t *testing.T) {
 		c.SetSize(120, 40)
 		for _, ex := range documents.Lessons() {
 			for i, step := range ex.Steps {
-				v := page.Visit{Lesson: ex, Step: i}
+				v := Visit{Lesson: ex, Step: i}
 				for _, d := range walkthrough.Routes() {
 					if _, ok := d.PositionOf(ex.ID, i); ok {
 						v.Course = d

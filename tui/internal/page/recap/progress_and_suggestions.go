@@ -6,6 +6,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises"
+	"redislab/exercises/course"
 	"redislab/exercises/documents"
 	"redislab/exercises/kit"
 	"redislab/exercises/walkthrough"
@@ -22,8 +23,8 @@ type Learner interface {
 // Source is what the page is built from.
 type Source struct {
 	Learner
-	Path     []kit.Exercise // the lessons to sum up, such as a course's
-	Chapters []kit.Chapter  // all lessons that the page may suggest
+	Path     []course.Lesson  // the lessons to sum up, such as a course's
+	Chapters []course.Chapter // all lessons that the page may suggest
 	Attempts func(lesson string) []state.Attempt
 	Onward   *Onward // nil if the page only leads back
 }
@@ -37,16 +38,16 @@ type Onward struct {
 
 // lessonProgress is a lesson of the path with what the learner did in it.
 type lessonProgress struct {
-	kit.Exercise
+	course.Lesson
 	finished    bool
 	task        state.TaskResult
-	passedSteps []kit.Step
+	passedSteps []course.LessonStep
 	predictions []*prediction
 }
 
 // prediction is the learner's first answer to a question.
 type prediction struct {
-	lesson               kit.Exercise
+	lesson               course.Lesson
 	question             *kit.Question
 	guess, correctAnswer int      // indexes of choices
 	explanation          kit.Text // with the values of the learner's run; empty in older records
@@ -68,7 +69,7 @@ func wrongPredictions(lessons ...lessonProgress) (all []*prediction) {
 // pathLessons lists the lessons of the path that can run here or that the learner has begun.
 func (c Source) pathLessons() (all []lessonProgress) {
 	for _, ex := range c.Path {
-		l, attempts := lessonProgress{Exercise: ex, finished: c.Finished(ex.ID)}, c.Attempts(ex.ID)
+		l, attempts := lessonProgress{Lesson: ex, finished: c.Finished(ex.ID)}, c.Attempts(ex.ID)
 		for _, step := range ex.Steps {
 			if c.HasPassed(ex.ID, step.Name) {
 				l.passedSteps = append(l.passedSteps, step)
@@ -88,7 +89,7 @@ func (c Source) pathLessons() (all []lessonProgress) {
 
 // firstPrediction returns the first answer to a step's question, or nil. An older version of the question may have had other
 // choices, and answers to it are skipped.
-func firstPrediction(ex kit.Exercise, step kit.Step, attempts []state.Attempt) *prediction {
+func firstPrediction(ex course.Lesson, step course.LessonStep, attempts []state.Attempt) *prediction {
 	for _, a := range attempts {
 		if q := step.Question; q != nil && a.Step == step.Name && q.Index(a.Guess) >= 0 && q.Index(a.Answer) >= 0 {
 			return &prediction{lesson: ex, question: q, guess: q.Index(a.Guess), correctAnswer: q.Index(a.Answer), explanation: a.Explained}
@@ -109,7 +110,7 @@ const (
 
 // suggestion is a lesson to take next.
 type suggestion struct {
-	lesson    kit.Exercise
+	lesson    course.Lesson
 	reason    suggestionReason
 	relatedTo lessonProgress
 }
@@ -122,7 +123,7 @@ const (
 // suggestLessons chooses the lessons to take next: the rest of the path, then lessons related to those with the most wrong predictions,
 // then one lesson from each further chapter that builds on a finished lesson.
 func (c Source) suggestLessons(path []lessonProgress) (all []suggestion) {
-	addOne := func(candidates []suggestion, same func(a, b kit.Exercise) bool) {
+	addOne := func(candidates []suggestion, same func(a, b course.Lesson) bool) {
 		for _, s := range candidates {
 			if !slices.ContainsFunc(all, func(have suggestion) bool { return same(have.lesson, s.lesson) }) {
 				all = append(all, s)
@@ -131,22 +132,22 @@ func (c Source) suggestLessons(path []lessonProgress) (all []suggestion) {
 		}
 	}
 	for _, l := range path {
-		if !l.finished && c.CanRun(l.Exercise) && len(all) < maxPathSuggestions {
-			all = append(all, suggestion{l.Exercise, onPath, l})
+		if !l.finished && c.CanRun(l.Lesson) && len(all) < maxPathSuggestions {
+			all = append(all, suggestion{l.Lesson, onPath, l})
 		}
 	}
 	weak := slices.DeleteFunc(slices.Clone(path), func(l lessonProgress) bool { return len(wrongPredictions(l)) == 0 })
 	slices.Reverse(weak) // among equals, the later lessons lead further
 	slices.SortStableFunc(weak, func(a, b lessonProgress) int { return len(wrongPredictions(b)) - len(wrongPredictions(a)) })
-	curriculum := exercises.All()
+	curriculum := exercises.Summaries()
 	for _, l := range slices.Concat(weak, weak) { // each gets one suggestion before any gets a second
-		addOne(c.relatedLessons(l, curriculum), func(a, b kit.Exercise) bool { return a.ID == b.ID })
+		addOne(c.relatedLessons(l, curriculum), func(a, b course.Lesson) bool { return a.ID == b.ID })
 	}
 	for _, l := range slices.Backward(path) {
 		if l.finished {
 			isAside := func(s suggestion) bool { return s.reason != buildsOn && l.Chapter != documents.ChapterID }
 			followers := slices.DeleteFunc(c.relatedLessons(l, curriculum), isAside)
-			addOne(followers, func(a, b kit.Exercise) bool { return a.Chapter == b.Chapter })
+			addOne(followers, func(a, b course.Lesson) bool { return a.Chapter == b.Chapter })
 		}
 	}
 	return all[:min(len(all), maxSuggestions)]
@@ -154,16 +155,16 @@ func (c Source) suggestLessons(path []lessonProgress) (all []suggestion) {
 
 // relatedLessons lists the open lessons off the path that relate to l, the closest first. On the path a lesson has no After, so that comes
 // from the curriculum.
-func (c Source) relatedLessons(l lessonProgress, curriculum []kit.Exercise) (all []suggestion) {
+func (c Source) relatedLessons(l lessonProgress, curriculum []course.Lesson) (all []suggestion) {
 	var before []string
-	if i := slices.IndexFunc(curriculum, func(ex kit.Exercise) bool { return ex.ID == l.ID }); i >= 0 {
+	if i := course.IndexOfLesson(curriculum, l.ID); i >= 0 {
 		before = curriculum[i].After
 	}
 	deeper := deeperLessons(l)
 	for _, ch := range c.Chapters {
 		for _, ex := range ch.Lessons {
 			ready := !slices.ContainsFunc(ex.After, func(id string) bool { return id != l.ID && !c.Finished(id) })
-			isOnPath := slices.ContainsFunc(c.Path, func(on kit.Exercise) bool { return on.ID == ex.ID })
+			isOnPath := slices.ContainsFunc(c.Path, func(on course.Lesson) bool { return on.ID == ex.ID })
 			switch {
 			case isOnPath || ex.Free || c.Finished(ex.ID) || !c.CanRun(ex):
 			case ready && slices.Contains(ex.After, l.ID):

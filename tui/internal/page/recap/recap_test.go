@@ -8,6 +8,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
+	"redislab/exercises/course"
 	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/tui/internal/page"
@@ -23,7 +24,7 @@ type learner struct{}
 
 func (learner) Finished(lesson string) bool { return lesson == "done" }
 
-func (learner) CanRun(ex kit.Exercise) bool { return ex.ID != "impossible" }
+func (learner) CanRun(ex course.Lesson) bool { return ex.ID != "impossible" }
 
 func (learner) HasPassed(lesson, step string) bool {
 	return lesson == "done" || lesson == "begun" && step == "ask"
@@ -37,21 +38,21 @@ func (learner) Attempts(lesson string) []state.Attempt {
 	}[lesson]
 }
 
-func lesson(chapter, id string, after ...string) kit.Exercise {
+func lesson(chapter, id string, after ...string) course.Lesson {
 	en := func(text string) kit.Text { return kit.T(text, text) }
 	question := &kit.Question{Text: en("Is it safe?"), Explain: en("It lost {val:lost} writes.")}
 	for _, key := range []string{"yes", "no", "maybe"} {
 		question.Choices = append(question.Choices, kit.Choice{Key: key, Text: en(key)})
 	}
-	return kit.Exercise{ID: id, Chapter: chapter, Title: en(id), Summary: en("About " + id), After: after,
+	return course.Lesson{ID: id, Chapter: chapter, Title: en(id), Summary: en("About " + id), After: after,
 		Topology: lab.Single,
-		Steps:    []kit.Step{{Name: "ask", Question: question}, {Name: "end", Ending: en("That was all.")}}}
+		Steps:    []course.LessonStep{{Name: "ask", Question: question}, {Name: "end", Ending: en("That was all.")}}}
 }
 
 func open(saveErr error) *recap.Model {
 	course := recap.Source{
-		Path: []kit.Exercise{lesson("a", "done"), lesson("a", "begun"), lesson("a", "impossible")},
-		Chapters: []kit.Chapter{{Lessons: []kit.Exercise{
+		Path: []course.Lesson{lesson("a", "done"), lesson("a", "begun"), lesson("a", "impossible")},
+		Chapters: []course.Chapter{{Lessons: []course.Lesson{
 			lesson("a", "done"), lesson("a", "sibling"), lesson("b", "unrelated"),
 			lesson("b", "too-early", "done", "begun"), lesson("b", "sequel", "done"),
 		}}},

@@ -7,7 +7,7 @@ import (
 	"regexp"
 	"strings"
 
-	"redislab/exercises"
+	"redislab/exercises/course"
 	"redislab/exercises/kit"
 	"redislab/tui/internal/saved/state"
 	"redislab/tui/internal/ui/i18n"
@@ -100,7 +100,7 @@ func (m *Model) taskSections() []section {
 		if len(l.Tasks) == 0 || !l.finished {
 			continue
 		}
-		title, result := m.expandText(l.Exercise, l.Tasks[0].Title), l.task.Name().In(m.common.Lang)
+		title, result := m.expandText(l.Lesson, l.Tasks[0].Title), l.task.Name().In(m.common.Lang)
 		item := markdownItem{bullet, title + i18n.Colon.In(m.common.Lang) + result}
 		if l.task == state.Alone {
 			item.mark = rightMark
@@ -127,8 +127,8 @@ func (m *Model) seenSections() []section {
 		var steps []string
 		var endings []markdownItem
 		for _, step := range l.passedSteps {
-			steps = append(steps, cmp.Or(m.expandText(l.Exercise, step.Title), step.Name))
-			if ending := m.expandText(l.Exercise, step.Ending); ending != "" {
+			steps = append(steps, cmp.Or(m.expandText(l.Lesson, step.Title), step.Name))
+			if ending := m.expandText(l.Lesson, step.Ending); ending != "" {
 				endings = append(endings, markdownItem{text: ending})
 			}
 		}
@@ -204,8 +204,8 @@ func (m *Model) choiceText(p *prediction, i int) string {
 }
 
 // expandText returns a text of a lesson with its placeholders filled in.
-func (m *Model) expandText(ex kit.Exercise, t kit.Text) string {
-	return exercises.ExpandWithoutRun(ex, t.In(m.common.Lang))
+func (m *Model) expandText(ex course.Lesson, t kit.Text) string {
+	return ex.Expand(t.In(m.common.Lang))
 }
 
 // optionalSentencePattern matches a value that is a whole sentence, which only some runs have. It follows a full stop without a space. In Chinese
@@ -215,7 +215,7 @@ var optionalSentencePattern = regexp.MustCompile(`(\.)\{val:[^}]*\}|(。)\{val:[
 // explanation returns the explanation of an answer. If the record lacks the run's values, it says what stands in their place.
 func (m *Model) explanation(p *prediction) string {
 	text := optionalSentencePattern.ReplaceAllString(cmp.Or(p.explanation, p.question.Explain).In(m.common.Lang), "$1$2$3")
-	general := exercises.ExpandWithoutRun(p.lesson, text)
+	general := p.lesson.Expand(text)
 	if strings.Count(general, "X") > strings.Count(text, "X") {
 		general += i18n.RecapVariableValueNote.In(m.common.Lang)
 	}

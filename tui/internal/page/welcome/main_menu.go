@@ -45,12 +45,12 @@ func (m *StartScreen) resumeEntry() (e menuEntry, ok bool) {
 	lang := m.common.Lang
 	walk, ex, c := m.ResumeWalk, m.ResumeLesson.Lesson, m.ResumeLesson.Course
 	e = menuEntry{key: "c", label: i18n.MenuResume.In(lang)}
-	switch section, _, isOnRoute := walk.SectionOf(walk.Step); {
-	case isOnRoute:
-		e.note = walk.Course.Title.In(lang)
-		e.description = fmt.Sprintf(i18n.AboutResumeWalk.In(lang), section.Heading(lang))
+	switch {
+	case walk.Section != nil:
+		e.note = walk.Document.Title.In(lang)
+		e.description = fmt.Sprintf(i18n.AboutResumeWalk.In(lang), walk.Section.Heading(lang))
 		// A diagram would be wrong: the learner's nodes no longer have the planned roles.
-		e.preview = m.sectionsPreview(walk.Course, walk.Course.IndexOf(section.Number))
+		e.preview = m.sectionsPreview(walk.Document, walk.Document.IndexOf(walk.Section.Number))
 		e.msg = page.ContinueWalk{}
 	case ex.ID != "":
 		e.note = c.Title.In(lang)

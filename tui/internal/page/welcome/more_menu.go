@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"redislab/exercises/course"
 	"redislab/exercises/play"
 	"redislab/tui/internal/page"
 	"redislab/tui/internal/ui/i18n"
@@ -60,14 +61,14 @@ func (m *StartScreen) demoEntry() menuEntry {
 		description: i18n.AboutDemo.In(lang), msg: page.OpenDemo{},
 		preview: m.topologyPreview(mustParseTopology("sentinel")),
 	}
-	if m.learner.Finished(play.Demo().ID) {
+	if m.learner.Finished(play.DemoID) {
 		e.note = "✓"
 	}
 	return e
 }
 
 func (m *StartScreen) libraryEntry() menuEntry {
-	lang, count := m.common.Lang, len(page.LessonsOf(m.learner.Library()...))
+	lang, count := m.common.Lang, len(course.LessonsOf(m.learner.Library()...))
 	return menuEntry{
 		key: "a", label: i18n.MenuLibrary.In(lang), note: fmt.Sprintf(i18n.MenuLibraryNote.For(count).In(lang), count),
 		description: i18n.AboutLibrary.In(lang), preview: m.chapterList, msg: page.OpenLessonList{},

@@ -6,7 +6,6 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"redislab/exercises/course"
-	"redislab/exercises/kit"
 	"redislab/tui/internal/page"
 	"redislab/tui/internal/ui/i18n"
 )
@@ -14,18 +13,30 @@ import (
 // Learner tells the start screen which lessons there are and how far the learner got.
 type Learner interface {
 	course.Learner
-	Library() []kit.Chapter
-	Challenges() []kit.Exercise
+	Library() []course.Chapter
+	Challenges() []course.Lesson
 	Finished(id string) bool
-	CountFinished([]kit.Exercise) int
-	IsLeft(kit.Exercise) bool // it is unfinished, and can run here
+	CountFinished([]course.Lesson) int
+	IsLeft(course.Lesson) bool // it is unfinished, and can run here
+}
+
+// LessonOffer is a lesson in its course.
+type LessonOffer struct {
+	Course course.Course
+	Lesson course.Lesson
+}
+
+// WalkOffer is a section of a document.
+type WalkOffer struct {
+	Document course.Course
+	Section  *course.Section
 }
 
 // StartScreen is the start screen. It has two menus side by side, and below them a preview of the selected entry.
 type StartScreen struct {
 	page.Idle
-	ResumeLesson page.Visit // the lesson to continue with; the zero value if there is none
-	ResumeWalk   page.Visit // where a document goes on instead; the zero value if none does
+	ResumeLesson LessonOffer // the lesson to continue with; the zero value if there is none
+	ResumeWalk   WalkOffer   // where a document goes on instead; the zero value if none does
 
 	common      *page.Common
 	keys        page.KeyMap

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/exercises/kit"
+	"redislab/exercises/course"
 	"redislab/exercises/practice"
 	"redislab/lab"
 	"redislab/lab/view"
@@ -167,7 +167,7 @@ func (m *StartScreen) exerciseList(w, h int) []string {
 }
 
 // lessonList lists lessons, and marks the finished ones and the next.
-func (m *StartScreen) lessonList(lessons []kit.Exercise, next string, w, h int) []string {
+func (m *StartScreen) lessonList(lessons []course.Lesson, next string, w, h int) []string {
 	var lines []string
 	for _, ex := range lessons {
 		lines = append(lines, m.marked(ex.Title.In(m.common.Lang), m.learner.Finished(ex.ID), ex.ID == next))

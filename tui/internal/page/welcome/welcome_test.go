@@ -30,18 +30,20 @@ func newWelcome(lang kit.Lang, w, h int) (*welcome.StartScreen, *page.Common) {
 // smallCourse is a small curriculum, so that screens don't change with the lessons.
 type smallCourse struct{}
 
-func (f smallCourse) Library() []kit.Chapter {
-	return []kit.Chapter{{Title: kit.T("A single node", "单节点"), Lessons: f.Challenges()}}
+func (f smallCourse) Library() []course.Chapter {
+	return []course.Chapter{{Title: kit.T("A single node", "单节点"), Lessons: f.Challenges()}}
 }
 func (smallCourse) Finished(id string) bool         { return id == "first" }
-func (smallCourse) CanRun(ex kit.Exercise) bool     { return ex.ID != "cluster/settings" }
+func (smallCourse) CanRun(ex course.Lesson) bool    { return ex.ID != "cluster/settings" }
 func (smallCourse) HasPassed(lesson, _ string) bool { return lesson == "documents/build-single" }
-func (f smallCourse) IsLeft(ex kit.Exercise) bool   { return !f.Finished(ex.ID) && f.CanRun(ex) }
-func (f smallCourse) CountFinished(lessons []kit.Exercise) int {
-	return len(slices.DeleteFunc(slices.Clone(lessons), func(ex kit.Exercise) bool { return !f.Finished(ex.ID) }))
+func (f smallCourse) IsLeft(ex course.Lesson) bool  { return !f.Finished(ex.ID) && f.CanRun(ex) }
+func (f smallCourse) CountFinished(lessons []course.Lesson) int {
+	return len(slices.DeleteFunc(slices.Clone(lessons), func(ex course.Lesson) bool { return !f.Finished(ex.ID) }))
 }
-func (smallCourse) Challenges() []kit.Exercise {
-	return []kit.Exercise{{ID: "first", Title: kit.T("One node", "一个节点")}, {ID: "second", Title: kit.T("Two keys", "两个键")}}
+func (smallCourse) Challenges() []course.Lesson {
+	return []course.Lesson{
+		{ID: "first", Title: kit.T("One node", "一个节点")}, {ID: "second", Title: kit.T("Two keys", "两个键")},
+	}
 }
 
 // pressInWelcome presses keys and returns the message that the last one sent.
@@ -82,7 +84,7 @@ func TestMenusFit(t *testing.T) {
 		for _, keys := range []string{"", "m", "b"} {
 			m, c := newWelcome(lang, 80, 24)
 			build, _ := course.Find(exercises.Courses(), exercises.BuildPathID)
-			c.Theme.ASCII, m.ResumeLesson = true, page.Visit{Course: build, Lesson: build.Lessons()[0]}
+			c.Theme.ASCII, m.ResumeLesson = true, welcome.LessonOffer{Course: build, Lesson: build.Lessons()[0]}
 			pressInWelcome(m, strings.Fields(keys)...)
 			for range 12 {
 				const notice = "progress is not saved"

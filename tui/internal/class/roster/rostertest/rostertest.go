@@ -10,6 +10,7 @@ package rostertest
 import (
 	tea "github.com/charmbracelet/bubbletea"
 
+	"redislab/exercises/course"
 	"redislab/exercises/kit"
 	"redislab/tui/internal/class/roster"
 	"redislab/tui/internal/page"
@@ -18,17 +19,19 @@ import (
 )
 
 // Lesson returns the lesson that all students take. Its first step has the choices "master" and "both".
-func Lesson() kit.Exercise {
+func Lesson() course.Lesson {
 	question := &kit.Question{Text: kit.T("Who has the key after `SET` on {addr:node-1}?", "在 {addr:node-1} 上 `SET` 之后，谁有这个键？"), Choices: []kit.Choice{
 		{Key: "master", Text: kit.T("only the master", "只有主节点")}, {Key: "both", Text: kit.T("both nodes", "两个节点都有")},
 	}}
-	return kit.Exercise{ID: "c/copy", Title: kit.T("A write and its copies", "一次写入和它的副本"),
-		Steps: []kit.Step{{Name: "write", Title: kit.T("Write a key", "写一个键"), Question: question}, {Name: "read"}}}
+	return course.Lesson{ID: "c/copy", Title: kit.T("A write and its copies", "一次写入和它的副本"),
+		Steps: []course.LessonStep{
+			{Name: "write", Title: kit.T("Write a key", "写一个键"), Question: question}, {Name: "read"},
+		}}
 }
 
 // New returns a roster that knows the lesson.
 func New() *roster.Roster {
-	return roster.New([]kit.Chapter{{Lessons: []kit.Exercise{Lesson()}}}, roster.DefaultStuckAfter)
+	return roster.New([]course.Chapter{{Lessons: []course.Lesson{Lesson()}}}, roster.DefaultStuckAfter)
 }
 
 // Student is a program that shows what was typed, at its desk.

@@ -3,7 +3,7 @@
 //
 //	s := fake.New(exercise)
 //	s.FailCheck(1, `GET k gave (nil)`)      // the second check of the next Check fails
-//	m := lesson.New(common, page.Visit{Lesson: exercise}, s.Open, recorder)
+//	m := lesson.New(common, lesson.Visit{Lesson: exercise}, s.Open, recorder)
 //
 // This package is a part of the tests of package lesson, which cover it.
 package fake

@@ -1,4 +1,4 @@
-package page
+package lesson
 
 import (
 	"redislab/exercises/course"
@@ -43,12 +43,4 @@ func (v Visit) SectionOf(step int) (s *course.Section, index int, ok bool) {
 func (v Visit) IsOnRoute() bool {
 	_, _, ok := v.SectionOf(0)
 	return ok
-}
-
-// LessonsOf returns the lessons of some chapters, in order.
-func LessonsOf(chapters ...kit.Chapter) (lessons []kit.Exercise) {
-	for _, ch := range chapters {
-		lessons = append(lessons, ch.Lessons...)
-	}
-	return lessons
 }

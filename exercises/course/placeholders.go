@@ -1,4 +1,4 @@
-package exercises
+package course
 
 import (
 	"slices"
@@ -9,18 +9,23 @@ import (
 	"redislab/exercises/kit"
 )
 
-// ExpandWithoutRun fills in the placeholders of a lesson's text without a run, for reports on many learners. A node's address becomes its name, and a
+// RoleDefault is the default value of a kit.Role.
+type RoleDefault struct{ Placeholder, Value string }
+
+// Expand fills in the placeholders of one of the lesson's texts without a run. A node's address becomes its name, and a
 // timeout comes from the topology. A value that differs from run to run becomes X.
-func ExpandWithoutRun(ex kit.Exercise, text string) string {
+func (l Lesson) Expand(text string) string {
 	timeouts := map[string]string{"down-after": "down-after-milliseconds", "failover-timeout": "failover-timeout", "node-timeout": "cluster-node-timeout"}
-	text = ex.WithDefaultRoles(text)
+	for _, role := range l.Roles {
+		text = strings.ReplaceAll(text, role.Placeholder, role.Value)
+	}
 	for _, p := range kit.Placeholders(text) {
 		kind, name := p[0], p[1]
 		value := name
 		if kind == "val" {
 			value = "X"
 			if directive := timeouts[name]; directive != "" {
-				value = timeoutSetting(ex, directive)
+				value = l.timeoutSetting(directive)
 			}
 		}
 		text = strings.ReplaceAll(text, "{"+kind+":"+name+"}", value)
@@ -29,10 +34,10 @@ func ExpandWithoutRun(ex kit.Exercise, text string) string {
 }
 
 // timeoutSetting returns the last value that a lesson gives to a directive in milliseconds, or the directive's name if it gives none.
-func timeoutSetting(ex kit.Exercise, directive string) string {
-	t := ex.Topology()
-	if ex.Short != nil { // as learners get it
-		t = ex.Short(t)
+func (l Lesson) timeoutSetting(directive string) string {
+	t := l.Topology()
+	if l.Short != nil { // as learners get it
+		t = l.Short(t)
 	}
 	value := directive
 	for _, n := range t.Nodes {
