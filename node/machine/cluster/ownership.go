@@ -62,8 +62,15 @@ type claimResult struct {
 // assignClaimedSlots gives a master those of its slots for which we know no newer owner.
 func (m *Machine) assignClaimedSlots(by *node, epoch uint64, slots *slot.Set) (c claimResult) {
 	was, tracked := m.me.masterOrSelf(), m.slots.tracksOpenSlots() && len(m.slots.migrating)+len(m.slots.importing) > 0
+	changed := slots.Differences(by.slots) // during a reshard, most claims change only a few slots
+	confirmed := slots.Without(&changed)
+	m.slots.unclaimed, c.claimedCount = m.slots.unclaimed.Without(&confirmed), slots.Len()
+	if tracked { // an open slot may also depend on a claim that leaves it out
+		changed.Add(0, slot.Count-1)
+		changed = changed.Without(&confirmed)
+	}
 	var run migratedRun
-	for s := range slot.Count {
+	for s := range changed.All() {
 		owner := m.slots.owners.of(s)
 		if !slots.Has(s) {
 			if owner == by {
@@ -72,11 +79,6 @@ func (m *Machine) assignClaimedSlots(by *node, epoch uint64, slots *slot.Set) (c
 			if tracked {
 				m.updateOpenSlotOnUnclaim(s, by, epoch)
 			}
-			continue
-		}
-		c.claimedCount++
-		if owner == by {
-			m.slots.unclaimed.Remove(s)
 			continue
 		}
 		held := owner != nil && !m.slots.unclaimed.Has(s)

@@ -7,7 +7,6 @@ import (
 
 	"redislab/node/redis/bus"
 	"redislab/node/redis/event"
-	"redislab/node/redis/slot"
 	"redislab/node/redis/version"
 )
 
@@ -309,9 +308,10 @@ func (m *Machine) updateSlots(sender *node, p *bus.Packet) {
 		m.logValkey9(Notice, "Mismatch in topology information for sender node %s", m.labelWithShard(sender))
 		m.processSlotClaim(sender, p.ConfigEpoch, p.Slots)
 	}
-	for s := range slot.Count {
+	ofOthers := p.Slots.Without(sender.slots)
+	for s := range ofOthers.All() {
 		o := m.slots.owners.of(s)
-		if !p.Slots.Has(s) || o == nil || o == sender || m.slots.unclaimed.Has(s) || o.configEpoch <= p.ConfigEpoch {
+		if o == nil || m.slots.unclaimed.Has(s) || o.configEpoch <= p.ConfigEpoch {
 			continue
 		}
 		m.log(Verbose, "Node %s has old slots configuration, sending an UPDATE message about %s", sender.id, o.id)

@@ -2,6 +2,7 @@ package slot
 
 import (
 	"encoding/binary"
+	"iter"
 	"math/bits"
 	"strconv"
 	"strings"
@@ -31,11 +32,39 @@ const fullByte = 0xff
 // Remove removes a slot.
 func (s *Set) Remove(slot int) { s[slot/8] &^= 1 << (slot % 8) }
 
+// Without returns the slots that another set lacks.
+func (s *Set) Without(other *Set) (rest Set) {
+	for at := 0; at < len(s); at += 8 {
+		binary.LittleEndian.PutUint64(rest[at:], s.word(at)&^other.word(at))
+	}
+	return rest
+}
+
+// Differences returns the slots that only one of two sets has.
+func (s *Set) Differences(other *Set) (differing Set) {
+	for at := 0; at < len(s); at += 8 {
+		binary.LittleEndian.PutUint64(differing[at:], s.word(at)^other.word(at))
+	}
+	return differing
+}
+
+// word returns the 64 slots that begin at a byte.
+func (s *Set) word(at int) uint64 { return binary.LittleEndian.Uint64(s[at:]) }
+
+// All returns the slots in ascending order.
+func (s *Set) All() iter.Seq[int] {
+	return func(yield func(int) bool) {
+		for i := s.next(0, true); i < Count && yield(i); {
+			i = s.next(i+1, true)
+		}
+	}
+}
+
 // Len returns the number of slots in the set.
 func (s *Set) Len() int {
 	n := 0
-	for _, b := range s {
-		n += bits.OnesCount8(b)
+	for at := 0; at < len(s); at += 8 {
+		n += bits.OnesCount64(s.word(at))
 	}
 	return n
 }
@@ -70,7 +99,7 @@ func (s *Set) next(i int, in bool) int {
 	}
 	fromI := ^uint64(0) << (i % 64)
 	for at := i / 64 * 8; at+8 <= len(s); at += 8 {
-		if word := (binary.LittleEndian.Uint64(s[at:]) ^ flip) & fromI; word != 0 {
+		if word := (s.word(at) ^ flip) & fromI; word != 0 {
 			return at*8 + bits.TrailingZeros64(word)
 		}
 		fromI = ^uint64(0)

@@ -178,18 +178,34 @@ func FromEnvironment(getenv func(name string) string) (Version, error) {
 	return v, nil
 }
 
+// versionForm is how one family of servers prints its version.
+type versionForm struct {
+	development, release *regexp.Regexp
+	shift                int
+	newest               Version
+}
+
+func newVersionForm(before string, shift int, newest Version) versionForm {
+	return versionForm{
+		development: regexp.MustCompile(before + `255\.255\.255`),
+		release:     regexp.MustCompile(before + `(\d{1,2})\.(\d{1,2})\.`),
+		shift:       shift, newest: newest,
+	}
+}
+
+var versionForms = []versionForm{
+	newVersionForm(`(?:valkey_version:|(?:Valkey server|^Server) v=)`, bitsPerFamily, Valkey91),
+	newVersionForm(`(?:redis_version:|Redis server v=)`, 0, Redis88),
+}
+
 // Of returns the version of a server from what it prints for --version, or from its reply to INFO server. A development build has no number, and counts
 // as the newest release of its family that the tests know.
 func Of(text string) (v Version, found bool) {
-	for _, form := range []struct {
-		before string
-		shift  int
-		newest Version
-	}{{`(?:valkey_version:|(?:Valkey server|^Server) v=)`, bitsPerFamily, Valkey91}, {`(?:redis_version:|Redis server v=)`, 0, Redis88}} {
-		if regexp.MustCompile(form.before + `255\.255\.255`).MatchString(text) {
+	for _, form := range versionForms {
+		if form.development.MatchString(text) {
 			return form.newest, true
 		}
-		if m := regexp.MustCompile(form.before + `(\d{1,2})\.(\d{1,2})\.`).FindStringSubmatch(text); m != nil {
+		if m := form.release.FindStringSubmatch(text); m != nil {
 			major, _ := strconv.Atoi(m[1]) // both are digits
 			minor, _ := strconv.Atoi(m[2])
 			return Version(100*major+minor) << form.shift, true

@@ -34,7 +34,7 @@ func ConfigFile(path, text string) (state.ConfigFile, bool) {
 			continue
 		case line.HasPrefix("vars currentEpoch"), strings.Contains(line.Text, "${"), strings.Contains(line.Text, "{{"):
 			return f, false
-		case args[0] != "" && (secretDirective.MatchString(name) || secretPattern.MatchString(name)):
+		case args[0] != "" && (isSecretDirective(name) || secretPattern.MatchString(name)):
 			args, line.Text = []string{secret.Hidden}, name+" "+secret.Hidden
 		case yesNoDirective.MatchString(name):
 			args[0] = strings.ToLower(args[0])
@@ -77,7 +77,7 @@ func Refusal(path string, lines []string, e view.ConfigError) state.Refusal {
 	}
 	line := confline.Parse(lines[e.Line-1])
 	shown := Quotable(line.Text)
-	if mayHoldPassword.MatchString(line.String()) || secretDirective.MatchString(line.Name()) {
+	if mayHoldPassword.MatchString(line.String()) || isSecretDirective(line.Name()) {
 		shown = firstWordPattern.FindString(line.Name()) + " " + secret.Hidden
 	}
 	return state.Refusal{

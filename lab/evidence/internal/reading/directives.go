@@ -14,17 +14,33 @@ import (
 )
 
 var (
-	secretDirective = regexp.MustCompile(`^(requirepass|(master|primary)(auth|user)|user|rename-command|sentinel (auth-|` +
-		`sentinel-|rename-command).*)$`)
 	yesNoDirective = regexp.MustCompile(`^(appendonly|protected-mode|tls-(cluster|replication)|.*-(enabled|coverage|` +
 		`read-only|no-failover|stale-data|bgsave-error))$`)
-	keptDirective = regexp.MustCompile(`^(port|bind|save|include|append(only|fsync|dirname|filename)|` +
-		`maxmemory(-policy|-clients)?|dir|dbfilename|maxclients|timeout|` +
-		`stop-writes-on-bgsave-error|proto-max-bulk-len|client-query-buffer-limit|protected-mode|tls-(port|cluster|` +
-		`replication)|` +
-		`(replica|slave)of|client-output-buffer-limit|(repl|replica|slave|cluster|min)-[a-z-]+|` +
-		`sentinel (monitor|myid|parallel-syncs|[a-z]+(-[a-z]+)+))$`)
+	keptFamily = regexp.MustCompile(`^((repl|replica|slave|cluster|min)-[a-z-]+|` +
+		`sentinel (monitor|myid|[a-z]+(-[a-z]+)+))$`)
 )
+
+// isSecretDirective reports whether a directive's arguments may hold a password.
+func isSecretDirective(name string) bool {
+	switch name {
+	case "requirepass", "masterauth", "masteruser", "primaryauth", "primaryuser", "user", "rename-command":
+		return true
+	}
+	return strings.HasPrefix(name, "sentinel auth-") || strings.HasPrefix(name, "sentinel sentinel-") ||
+		strings.HasPrefix(name, "sentinel rename-command")
+}
+
+// isKeptDirective reports whether a directive matters for availability.
+func isKeptDirective(name string) bool {
+	switch name {
+	case "port", "bind", "save", "include", "appendonly", "appendfsync", "appenddirname", "appendfilename",
+		"maxmemory", "maxmemory-policy", "maxmemory-clients", "dir", "dbfilename", "maxclients", "timeout",
+		"stop-writes-on-bgsave-error", "proto-max-bulk-len", "client-query-buffer-limit", "protected-mode",
+		"tls-port", "tls-cluster", "tls-replication", "replicaof", "slaveof", "client-output-buffer-limit":
+		return true
+	}
+	return keptFamily.MatchString(name)
+}
 
 // readDirective reads a line of redis.conf or sentinel.conf. It keeps only directives that matter for availability.
 func (f *fileReader) readDirective(q rawLine) bool {
@@ -34,7 +50,7 @@ func (f *fileReader) readDirective(q rawLine) bool {
 	}
 	first := line.Words[0]
 	isInConfig, isConfFile := f.isInConfig(), strings.HasSuffix(q.File, ".conf")
-	if isInConfig || isConfFile || secretDirective.MatchString(first) ||
+	if isInConfig || isConfFile || isSecretDirective(first) ||
 		carry.IsPlain(carry.Name(first)) || first == "sentinel" {
 		defer f.keepForTwin(state.ConfigSource, line)
 	}
@@ -42,7 +58,7 @@ func (f *fileReader) readDirective(q rawLine) bool {
 		return false
 	}
 	q.Text = line.Text
-	hasPassword := secretDirective.MatchString(first) || strings.HasSuffix(line.Name(), "-pass")
+	hasPassword := isSecretDirective(first) || strings.HasSuffix(line.Name(), "-pass")
 	w := &f.in.warnings
 	if hasPassword && len(w.passwords) < 20 {
 		w.passwords = state.AppendNew(w.passwords, "config set "+confline.Line{Words: line.Words}.String())
@@ -143,7 +159,7 @@ func parseSetting(q rawLine) (state.Setting, bool) {
 	if len(args) == 0 {
 		return state.Setting{}, false
 	}
-	if secretDirective.MatchString(name) {
+	if isSecretDirective(name) {
 		d := state.Setting{Name: name, Args: []string{secret.Hidden}, Quote: q.quotedAs(name + " " + secret.Hidden)}
 		command := strings.ToUpper(args[0])
 		if name == "rename-command" && slices.Contains(sentinelCommands, command) { // only the new name is secret
@@ -153,7 +169,7 @@ func parseSetting(q rawLine) (state.Setting, bool) {
 	}
 	isNumber := func(i int) bool { return len(args) == i+1 && state.Number([]byte(args[i])) >= 0 }
 	switch {
-	case !keptDirective.MatchString(name), len(args) > 8, secretPattern.MatchString(strings.Join(args, " ")),
+	case !isKeptDirective(name), len(args) > 8, hasSecret(strings.Join(args, " ")),
 		name == "port" && !isNumber(0), name == "sentinel monitor" && !isNumber(3),
 		strings.HasSuffix(name, "of") && !isNumber(1),
 		name == "save" && args[0] != "" && !isNumber(len(args)-1),

@@ -135,16 +135,24 @@ func (f *fileReader) readExport(in *bufio.Reader) (rest io.Reader, err error) {
 		return io.MultiReader(bytes.NewReader(data[done:]), in), err
 	}
 	for i, line := range strings.SplitN(string(start), "\n", 5) { // a title may precede the header
+		if i == 4 || strings.Contains(line, ":") {
+			continue
+		}
 		for _, comma := range ",;\t" {
-			header := strings.Split(strings.NewReplacer(`"`, "", "\r", "", "\ufeff", "", " ", "").Replace(line), string(comma))
-			if column := slices.IndexFunc(header, messageField.MatchString); column >= 0 && len(header) > 1 && i < 4 &&
-				!strings.Contains(line, ":") {
+			header := strings.Split(headerNoise.Replace(line), string(comma))
+			if len(header) == 1 {
+				continue
+			}
+			if column := slices.IndexFunc(header, messageField.MatchString); column >= 0 {
 				return in, f.readCSV(in, comma, header, column, i+1)
 			}
 		}
 	}
 	return in, nil
 }
+
+// headerNoise removes what may stand around the name of a column.
+var headerNoise = strings.NewReplacer(`"`, "", "\r", "", "\ufeff", "", " ", "")
 
 func (f *fileReader) readCSV(in io.Reader, comma rune, header []string, column, headerLine int) error {
 	table := csv.NewReader(in)

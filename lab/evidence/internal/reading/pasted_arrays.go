@@ -82,7 +82,7 @@ func (f *fileReader) endReply() {
 
 // readConfigPair reads a name and its value from a reply to CONFIG GET.
 func (f *fileReader) readConfigPair(name rawLine, value string) {
-	if value == "" && secretDirective.MatchString(name.Text) {
+	if value == "" && isSecretDirective(name.Text) {
 		return
 	}
 	values := []string{cmp.Or(value, `""`)}

@@ -198,7 +198,7 @@ func (f *fileReader) readPrompt(line string) bool {
 	if !strings.Contains(line, ">") && !strings.Contains(line, "-cli ") {
 		return false
 	}
-	if f.isInConfig() && secretDirective.MatchString(confline.Parse(line).Name()) { // as in: user app-client on >sesame
+	if f.isInConfig() && isSecretDirective(confline.Parse(line).Name()) { // as in: user app-client on >sesame
 		return false
 	}
 	if m := promptPattern.FindStringSubmatch(line); m != nil {
@@ -257,7 +257,12 @@ var infoFieldPattern = regexp.MustCompile(
 		`(master|slave|sentinel|cluster|repl|errorstat|cmdstat|rdb|aof|used|mem|total|sync)_\w+|maxmemory\w*|loading|` +
 		`(connected|blocked)_clients|evicted_keys|latest_fork_usec|rejected_connections)$`)
 
-var statusFieldPattern = regexp.MustCompile(`^((rdb|aof)_last_\w+_status|master_link_status|cluster_state)$`)
+var statusFieldPattern = regexp.MustCompile(`^((rdb|aof)_last_\w+_status|master_link_status)$`)
+
+// isStatusField reports whether a field of INFO has a word such as ok or down.
+func isStatusField(name string) bool {
+	return name == "cluster_state" || strings.HasSuffix(name, "_status") && statusFieldPattern.MatchString(name)
+}
 
 // largeClientPattern matches a line of CLIENT LIST with a megabyte or more of unsent replies.
 var largeClientPattern = regexp.MustCompile(` omem=(\d{7,18}) .*(cmd=[a-z|]{1,30})`)
@@ -273,14 +278,16 @@ func (f *fileReader) readInfoField(q rawLine) bool {
 	if !ok || !isWord(name, "_.|-") && !strings.HasPrefix(name, "errorstat_") || strings.HasPrefix(value, " ") {
 		return false
 	}
-	if !infoFieldPattern.MatchString(name) && (f.pasted == nil || len(f.pasted.Info) == 0) ||
-		templatePattern.MatchString(value) {
+	isInInfo := f.pasted != nil && len(f.pasted.Info) > 0
+	isField := isInInfo || infoFieldPattern.MatchString(name)
+	isTemplate := strings.ContainsAny(value, "{<$") && templatePattern.MatchString(value)
+	if !isField || isTemplate {
 		return false
 	}
 	value, _, _ = strings.Cut(value, " #") // somebody's remark
 	value = strings.TrimSpace(value)
 	q.Text = name + ":" + value
-	if statusFieldPattern.MatchString(name) && !slices.Contains([]string{"ok", "err", "up", "down", "fail"}, value) {
+	if isStatusField(name) && !slices.Contains([]string{"ok", "err", "up", "down", "fail"}, value) {
 		f.warn([]byte(q.Text), true, nil)
 	}
 	if value == "" {

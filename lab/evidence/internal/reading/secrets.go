@@ -32,6 +32,8 @@ func mayHaveSecret(text string) bool {
 	})
 }
 
+func hasSecret(text string) bool { return mayHaveSecret(text) && secretPattern.MatchString(text) }
+
 // Quotable returns a line as it may be shown. A line of an unknown form needs more care: see listWarnings.
 func Quotable(text string) string {
 	if text = StripControls(text); mayHaveSecret(text) {

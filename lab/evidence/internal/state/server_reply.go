@@ -60,7 +60,11 @@ func (s Reply) IsMaster() bool { return s.Node.Role != view.Replica }
 
 // Subfield returns a number in a field of INFO such as "db0:keys=1,expires=0", or 0.
 func (s *Source) Subfield(field, name string) int64 {
-	_, value, _ := strings.Cut(","+s.Info[field], ","+name+"=")
+	all, ok := s.Info[field]
+	if !ok {
+		return 0
+	}
+	_, value, _ := strings.Cut(","+all, ","+name+"=")
 	value, _, _ = strings.Cut(value, ",")
 	n, _ := strconv.ParseInt(value, 10, 64) // 0 if it is missing
 	return n

@@ -30,8 +30,9 @@ type Node struct {
 	spec          backend.NodeSpec
 	dir           string
 	process       *lifecycle.Process
-	startPassword atomic.Pointer[string] // see PasswordAtStart
-	savedConfig   atomic.Pointer[string] // see SavedConfig
+	startPassword atomic.Pointer[string]         // see PasswordAtStart
+	lastParsed    atomic.Pointer[parsedPassword] // see passwordInFile
+	savedConfig   atomic.Pointer[string]         // see SavedConfig
 	logFiles      logfile.History
 
 	sentinelKnownLines []string             // for a sentinel's file, about the nodes that it knows from the start

@@ -32,7 +32,7 @@ func (fl *Fleet) NodesWatchedAs(name string) []*Node {
 // Password returns what the lab's clients log in with: the password of the node's last start, unless its file has a
 // newer one that works. A node without a password accepts any, since go-redis logs in with HELLO.
 func (n *Node) Password() string {
-	atStart, inFile := n.PasswordAtStart(), n.passwordIn(n.lastCopyOfConfig(), nil)
+	atStart, inFile := n.PasswordAtStart(), n.passwordInFile()
 	switch {
 	case inFile == "" || inFile == atStart:
 		return atStart
@@ -40,6 +40,26 @@ func (n *Node) Password() string {
 		return inFile
 	}
 	return n.WorkingLogin().Password // the file is either ahead of the node, or has been rewritten by it
+}
+
+// parsedPassword is the password in a configuration.
+type parsedPassword struct{ config, password string }
+
+// passwordInFile returns the password in the node's file. Each new client asks, so the last answer is kept.
+func (n *Node) passwordInFile() string {
+	config := n.lastCopyOfConfig()
+	if last := n.lastParsed.Load(); last != nil && last.config == config {
+		return last.password
+	}
+	dependsOnOthers := false
+	password := nodeconf.Password(config, nil, func() []string {
+		dependsOnOthers = true
+		return n.likelyPasswords()
+	})
+	if !dependsOnOthers {
+		n.lastParsed.Store(&parsedPassword{config, password})
+	}
+	return password
 }
 
 // PasswordAtStart returns the password with which the node has last started, or else that of its spec.

@@ -239,9 +239,8 @@ const ballastSize = 400 << 20
 
 // allocateGCBallast returns memory that is never touched, so it takes addresses only. After a collection, Go returns free memory to the system except for a tenth of
 // what is in use. With the ballast, that tenth is enough for the next schedule, which saves a third of a worker's time.
-func allocateGCBallast() (pieces [40][]byte) {
-	for i := range pieces { // Go clears a whole piece if a part of it was used before
-		pieces[i] = make([]byte, ballastSize/len(pieces))
-	}
-	return pieces
+func allocateGCBallast() *strings.Builder {
+	ballast := new(strings.Builder)
+	ballast.Grow(ballastSize) // unlike make, it doesn't clear memory that was used before
+	return ballast
 }

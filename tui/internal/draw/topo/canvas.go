@@ -88,20 +88,35 @@ func direction(from, to image.Point) int {
 }
 
 func (c canvas) lines() []string {
-	out := make([]string, len(c))
+	out, codes := make([]string, len(c)), styleCodes{}
 	for y, row := range c {
 		var line strings.Builder
 		for x := 0; x < len(row); {
-			style, run := row[x].style, ""
+			style := row[x].style
+			code := codes.of(style)
+			line.WriteString(code.begin)
 			for ; x < len(row) && row[x].style == style; x++ {
-				run += row[x].text
+				line.WriteString(row[x].text)
 			}
-			if style != nil {
-				run = style.Render(run)
-			}
-			line.WriteString(run)
+			line.WriteString(code.end)
 		}
 		out[y] = strings.TrimRight(line.String(), " ")
 	}
 	return out
+}
+
+// styleCodes has the escape codes that styles put around a text. A wire has many runs of cells in one style, and
+// rendering each of them would take half of a picture's time.
+type styleCodes map[*lipgloss.Style]escapeCodes
+
+type escapeCodes struct{ begin, end string }
+
+func (s styleCodes) of(style *lipgloss.Style) escapeCodes {
+	code, isKnown := s[style]
+	if style != nil && !isKnown {
+		const sample = "·"
+		code.begin, code.end, _ = strings.Cut(style.Render(sample), sample)
+		s[style] = code
+	}
+	return code
 }
