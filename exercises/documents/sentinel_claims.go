@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"redislab/exercises/internal/sentinelkit"
+	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -31,7 +31,7 @@ func sentinelRoutineStep(roles []kit.Role, needs []kit.Need) kit.Step {
 		Look: []kit.Cmd{lastLogLines(sentinel1, "sentinel.log")},
 		Checks: []kit.Check{
 			expect.Provided(expectSentinelReports(sentinel1, "parallel-syncs", "2"),
-				sentinelsObeyTheirFiles(), sentinelkit.ReachesQuorum(sentinel1),
+				sentinelsObeyTheirFiles(), replkit.ReachesQuorum(sentinel1),
 			).Named("sentinel-1 has parallel-syncs 2, also in its file", "sentinel-1 的 parallel-syncs 为 2，配置文件里也是"),
 		},
 	}
@@ -162,7 +162,7 @@ func hasHelloListeners(node string) kit.Check {
 func sentinelsAreLinked() kit.Check {
 	return expect.Condition(func(ctx context.Context, r *kit.Run) error {
 		for _, id := range runningSentinels(r) {
-			peers, err := sentinelkit.Peers(ctx, r, id, "SENTINELS")
+			peers, err := replkit.Peers(ctx, r, id, "SENTINELS")
 			if err != nil {
 				return err
 			}
@@ -218,7 +218,7 @@ func flagAge(fields map[string]string, flag string) time.Duration {
 
 // expectOnlySubjectivelyDown waits until the sentinel has had time to ask the others twice.
 func expectOnlySubjectivelyDown(sentinel string) kit.Check {
-	return sentinelkit.AboutMaster(sentinel, lab.MyMaster,
+	return replkit.AboutMaster(sentinel, lab.MyMaster,
 		sentinel+" considers the master subjectively down, but no more", sentinel+" 认为主节点主观下线，但不是客观下线",
 		func(ctx context.Context, r *kit.Run, fields map[string]string) (string, error) {
 			seen := "flags: " + fields["flags"]

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"redislab/exercises/internal/sentinelkit"
+	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -193,7 +193,7 @@ func bringBackReplica(master kit.Role) expect.Action {
 // expectNoLeader watches sentinel-1 while it finds the master objectively down. An election takes less than a second,
 // and simulated time also covers the next one, after a split vote.
 func expectNoLeader() kit.Check {
-	c := sentinelkit.AboutMaster(sentinel1, lab.MyMaster, "", "",
+	c := replkit.AboutMaster(sentinel1, lab.MyMaster, "", "",
 		func(ctx context.Context, r *kit.Run, fields map[string]string) (string, error) {
 			seen := "flags: " + fields["flags"]
 			r.Cite(ctx, seen, "")

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"redislab/exercises/internal/program"
-	"redislab/exercises/internal/sentinelkit"
+	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -161,7 +161,7 @@ func reconnectFirstSentinel(master kit.Role) expect.Action {
 
 // expectSentinelReports expects a value in one sentinel's reply to SENTINEL MASTER.
 func expectSentinelReports(sentinel, field, want string) kit.Check {
-	return sentinelkit.AboutMaster(sentinel, lab.MyMaster,
+	return replkit.AboutMaster(sentinel, lab.MyMaster,
 		sentinel+" reports "+field+" "+want, sentinel+" 报告 "+field+" 为 "+want,
 		func(ctx context.Context, r *kit.Run, fields map[string]string) (string, error) {
 			seen := field + ": " + fields[field]

@@ -9,7 +9,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"redislab/exercises/internal/program"
-	"redislab/exercises/internal/sentinelkit"
+	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -102,7 +102,7 @@ func clientOfSentinelFaults(master, replica, third string) []fault {
 		{
 			name:    "no-election",
 			breaks:  append(onEach("sentinel set mymaster quorum 4"), kit.AtLab("stop "+master)),
-			symptom: sentinelkit.SeesMasterDown(sentinel1),
+			symptom: replkit.SeesMasterDown(sentinel1),
 			clue:    clue{sentinel1, "sentinel ckquorum mymaster", `NOQUORUM`},
 			repair:  onEach("sentinel set mymaster quorum 2"),
 			others: []kit.Route{{Name: "old-master", Commands: slices.Concat(

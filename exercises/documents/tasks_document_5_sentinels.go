@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"redislab/exercises/internal/program"
-	"redislab/exercises/internal/sentinelkit"
+	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 )
@@ -35,9 +35,9 @@ func deployDiagnosis() []kit.Step {
 }
 
 func deployFaults(master string) []fault {
-	kill, symptom := kit.AtLab("kill "+master), sentinelkit.SeesMasterDown(sentinel1)
+	kill, symptom := kit.AtLab("kill "+master), replkit.SeesMasterDown(sentinel1)
 	noQuorum := clue{sentinel1, "sentinel ckquorum mymaster", `NOQUORUM`}
-	setQuorum := func(quorum string) []kit.Cmd { return sentinelkit.SetQuorum(quorum, deployedSentinels()...) }
+	setQuorum := func(quorum string) []kit.Cmd { return replkit.SetQuorum(quorum, deployedSentinels()...) }
 	monitor := func(sentinel string) kit.Cmd {
 		return cli(sentinel, "sentinel monitor mymaster {host:"+master+"} {port:"+master+"} 2")
 	}
@@ -53,7 +53,7 @@ func deployFaults(master string) []fault {
 		}
 	}
 	waitForDays := cli(sentinel4, "sentinel set mymaster down-after-milliseconds 1000000000")
-	lowerQuorum := sentinelkit.SetQuorum("1", sentinel1)
+	lowerQuorum := replkit.SetQuorum("1", sentinel1)
 	return []fault{
 		{
 			name:    "quorum-of-five",
@@ -61,7 +61,7 @@ func deployFaults(master string) []fault {
 			symptom: symptom, clue: noQuorum,
 			repair: setQuorum("2"),
 			others: forced(setQuorum("3")...),
-			pitfalls: append(inVain("only-one-sentinel", sentinelkit.SetQuorum("2", sentinel1)...),
+			pitfalls: append(inVain("only-one-sentinel", replkit.SetQuorum("2", sentinel1)...),
 				kit.Pitfall{Name: "down-after-of-days", Commands: slices.Concat(force, setQuorum("2"), []kit.Cmd{waitForDays})}),
 		},
 		{
@@ -113,7 +113,7 @@ func awaitDeploymentReady(master kit.Role) expect.Action {
 		}
 		for _, id := range deployedSentinels() {
 			waits = append(waits,
-				expect.Await(sentinelkit.ReachesBothReplicas(id)), expect.Await(sentinelkit.ReachesQuorum(id)))
+				expect.Await(replkit.ReachesBothReplicas(id)), expect.Await(replkit.ReachesQuorum(id)))
 		}
 		return expect.Sequence(waits...)(ctx, r)
 	}
@@ -158,7 +158,7 @@ func expectDeployedSentinelsReady() kit.Check {
 			for _, id := range deployedSentinels() {
 				named, err := namedWithoutProof(ctx, r, id)
 				if err == nil {
-					_, err = sentinelkit.ReachesQuorum(id).Probe(ctx, r)
+					_, err = replkit.ReachesQuorum(id).Probe(ctx, r)
 				}
 				if err != nil || named != master {
 					return "", r.Errorf("%s couldn't", "%s 还做不到", id)

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"redislab/exercises/internal/sentinelkit"
+	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -140,5 +140,5 @@ func expectWatchesOnly(sentinel, name string, want []string) kit.Check {
 		return seen, expect.ErrorIf(r, !slices.Equal(known, slices.Sorted(slices.Values(want))) || f["num-other-sentinels"] != fmt.Sprint(len(others)),
 			"it should know %s", "它应该认识 %s", strings.Join(want, ", "))
 	}
-	return sentinelkit.AboutMaster(sentinel, name, en, zh, judge).In(sentinelDiscoveryTimeout)
+	return replkit.AboutMaster(sentinel, name, en, zh, judge).In(sentinelDiscoveryTimeout)
 }

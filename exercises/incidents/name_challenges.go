@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"redislab/exercises/internal/sentinelkit"
+	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -63,7 +63,7 @@ func expectWatchesByName(sentinel string) kit.Check {
 		}
 		return expect.Ask(ctx, r, sentinel, "SENTINEL", "CKQUORUM", lab.MyMaster)
 	}
-	return sentinelkit.AboutMaster(sentinel, lab.MyMaster, en, zh, judge).In(nameChallengeTimeout)
+	return replkit.AboutMaster(sentinel, lab.MyMaster, en, zh, judge).In(nameChallengeTimeout)
 }
 
 // slowDNS: the name of the dead master takes so long to fail that the sentinels never leave TILT mode.

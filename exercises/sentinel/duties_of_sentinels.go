@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/exercises/internal/sentinelkit"
+	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -86,7 +86,7 @@ func expectPingsSeen() kit.Check {
 }
 
 func expectHasScript(sentinel string) kit.Check {
-	return sentinelkit.AboutMaster(sentinel, lab.MyMaster,
+	return replkit.AboutMaster(sentinel, lab.MyMaster,
 		"SENTINEL MASTER on "+sentinel+" names the script", sentinel+" 的 SENTINEL MASTER 显示了脚本",
 		func(_ context.Context, r *kit.Run, f map[string]string) (string, error) {
 			if f["notification-script"] == "" {
@@ -98,7 +98,7 @@ func expectHasScript(sentinel string) kit.Check {
 
 // expectConsidersDown expects a sentinel to flag a node s_down, as its master or, after a failover, as a replica.
 func expectConsidersDown(sentinel, node string) kit.Check {
-	return sentinelkit.AboutMaster(sentinel, lab.MyMaster,
+	return replkit.AboutMaster(sentinel, lab.MyMaster,
 		sentinel+" flags "+node+" s_down", sentinel+" 给 "+node+" 打上 s_down 标记",
 		func(ctx context.Context, r *kit.Run, f map[string]string) (string, error) {
 			if expect.NodeAt(r, f["ip"]+":"+f["port"]) != node {

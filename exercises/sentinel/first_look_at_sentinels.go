@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"redislab/exercises/internal/program"
-	"redislab/exercises/internal/sentinelkit"
+	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -132,7 +132,7 @@ func expectWatchesTheMaster(sentinel string) kit.Check {
 }
 
 func expectAllReportNode(sentinel string) kit.Check {
-	return sentinelkit.AboutMaster(sentinel, lab.MyMaster,
+	return replkit.AboutMaster(sentinel, lab.MyMaster,
 		"ip and port are those of "+node1, "ip 和 port 就是节点 "+node1+" 的",
 		func(_ context.Context, r *kit.Run, f map[string]string) (string, error) {
 			return "ip " + f["ip"] + ", port " + f["port"],
@@ -141,7 +141,7 @@ func expectAllReportNode(sentinel string) kit.Check {
 }
 
 func expectRunIDIsTheNodes(sentinel string) kit.Check {
-	return sentinelkit.AboutMaster(sentinel, lab.MyMaster,
+	return replkit.AboutMaster(sentinel, lab.MyMaster,
 		"runid has 40 characters and matches INFO on the master", "runid 有 40 个字符，与主节点 INFO 中的一致",
 		func(ctx context.Context, r *kit.Run, f map[string]string) (string, error) {
 			r.Cite(ctx, "runid: "+f["runid"], r.Say("length %d", "长度 %d", len(f["runid"])))

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"redislab/exercises/internal/sentinelkit"
+	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -42,7 +42,7 @@ type probeFunc = func(context.Context, *kit.Run) (seen string, err error)
 
 // expectMasterField expects a field of SENTINEL MASTER to have a value.
 func expectMasterField(sentinel, name, want string) kit.Check {
-	return sentinelkit.AboutMaster(sentinel, lab.MyMaster,
+	return replkit.AboutMaster(sentinel, lab.MyMaster,
 		fmt.Sprintf("SENTINEL MASTER on %s says %s %s", sentinel, name, want),
 		fmt.Sprintf("%s 的 SENTINEL MASTER 显示 %s 为 %s", sentinel, name, want),
 		func(_ context.Context, r *kit.Run, f map[string]string) (string, error) {
@@ -77,7 +77,7 @@ func expectMasterNotFlagged(sentinel, flag string) kit.Check {
 
 // expectMasterFlag expects a sentinel to flag the master with this name as has and not as lacks. Either may be empty.
 func expectMasterFlag(sentinel, name, has, lacks string) kit.Check {
-	return sentinelkit.AboutMaster(sentinel, name, fmt.Sprintf("%s flags %s %s and not %s", sentinel, name, has, lacks),
+	return replkit.AboutMaster(sentinel, name, fmt.Sprintf("%s flags %s %s and not %s", sentinel, name, has, lacks),
 		fmt.Sprintf("%s 给 %s 打上 %s 标记，而没有 %s", sentinel, name, has, lacks),
 		func(_ context.Context, r *kit.Run, f map[string]string) (string, error) {
 			seen := "flags " + f["flags"]

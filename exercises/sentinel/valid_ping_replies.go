@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"redislab/exercises/internal/sentinelkit"
+	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -122,7 +122,7 @@ func expectSeenAsUpOrDown(a pingReply) kit.Check {
 	if a.valid {
 		en, zh = "the server that answers "+reply+" is up", "返回 "+reply+" 的服务器算正常"
 	}
-	return sentinelkit.AboutMaster(sentinel1, a.name, en, zh,
+	return replkit.AboutMaster(sentinel1, a.name, en, zh,
 		func(_ context.Context, r *kit.Run, f map[string]string) (string, error) {
 			seen := r.Say("%s: flags %s", "%s：标记 %s", a.name, f["flags"])
 			if !a.valid {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"redislab/exercises/internal/sentinelkit"
+	"redislab/exercises/internal/replkit"
 	"redislab/exercises/kit"
 	"redislab/exercises/kit/expect"
 	"redislab/lab"
@@ -20,11 +20,11 @@ const sentinelResetCommand = "SENTINEL RESET " + lab.MyMaster
 
 // noQuorumChallenge: the sentinels' configuration was copied from a larger installation.
 func noQuorumChallenge() kit.Exercise {
-	fault := expect.Sequence(kit.Lines(sentinelkit.SetQuorum("4", sentinel1, sentinel2, sentinel3)...), killMaster())
-	reachQuorum := checkOnEachNode(sentinelkit.ReachesQuorum, sentinel1, sentinel2, sentinel3)
+	fault := expect.Sequence(kit.Lines(replkit.SetQuorum("4", sentinel1, sentinel2, sentinel3)...), killMaster())
+	reachQuorum := checkOnEachNode(replkit.ReachesQuorum, sentinel1, sentinel2, sentinel3)
 	return newChallenge("no-quorum", sentinelTopology(3, 2), fault, kit.Step{
 		Look:     []kit.Cmd{kit.At(sentinel1, "SENTINEL MASTER "+lab.MyMaster), kit.At(sentinel1, "SENTINEL SENTINELS "+lab.MyMaster)},
-		Commands: sentinelkit.SetQuorum("2", sentinel1, sentinel2, sentinel3),
+		Commands: replkit.SetQuorum("2", sentinel1, sentinel2, sentinel3),
 		Checks:   append(reachQuorum, expectAcceptsWrites(node1, node2, node3)),
 		Pitfalls: []kit.Pitfall{
 			{Name: "start-again", Commands: []kit.Cmd{kit.AtLab("restart node-1")}},
@@ -35,7 +35,7 @@ func noQuorumChallenge() kit.Exercise {
 
 // killMaster kills the master and waits until all sentinels have noticed, as the symptoms say.
 func killMaster() expect.Action {
-	noticed := checkOnEachNode(sentinelkit.SeesMasterDown, sentinel1, sentinel2, sentinel3)
+	noticed := checkOnEachNode(replkit.SeesMasterDown, sentinel1, sentinel2, sentinel3)
 	return expect.Sequence(kit.Lines(kit.AtLab("kill node-1")), awaitChecks(noticed...))
 }
 
@@ -44,7 +44,7 @@ func noCandidateChallenge() kit.Exercise {
 	fault := expect.Sequence(
 		kit.Lines(commandOnAllNodes("CONFIG SET replica-priority 0", node2, node3)...),
 		awaitChecks(checkOnEachNode(func(s string) kit.Check {
-			return sentinelkit.BothReplicas(s, "may promote no replica", "不能提升任何从节点",
+			return replkit.BothReplicas(s, "may promote no replica", "不能提升任何从节点",
 				func(n view.SeenNode) bool { return n.Priority == 0 })
 		}, sentinel1, sentinel2, sentinel3)...),
 		killMaster(),
@@ -68,7 +68,7 @@ func wrongAnnouncedAddressChallenge() kit.Exercise {
 		awaitChecks(expectListsPorts("{port:nobody}", "{port:nobody-2}")),
 		kit.Lines(commandOnAllNodes(sentinelResetCommand, sentinel1, sentinel2, sentinel3)...), // the sentinels also remember the replicas' real addresses, and never forget them on their own
 		awaitChecks(checkOnEachNode(func(s string) kit.Check {
-			return sentinelkit.BothReplicas(s, "reaches no replica", "连不上任何从节点",
+			return replkit.BothReplicas(s, "reaches no replica", "连不上任何从节点",
 				func(n view.SeenNode) bool { return n.SDown })
 		}, sentinel1, sentinel2, sentinel3)...),
 	)
@@ -76,7 +76,7 @@ func wrongAnnouncedAddressChallenge() kit.Exercise {
 		Look: []kit.Cmd{kit.At(sentinel1, "SENTINEL REPLICAS "+lab.MyMaster), kit.At(node1, "INFO replication")},
 		Commands: slices.Concat(commandOnAllNodes("CONFIG SET replica-announce-port 0", node2, node3),
 			[]kit.Cmd{kit.At(node1, "CLIENT KILL TYPE replica"), kit.AtLab("wait 3s")}, commandOnAllNodes(sentinelResetCommand, sentinel1, sentinel2, sentinel3)),
-		Checks:   checkOnEachNode(sentinelkit.ReachesBothReplicas, sentinel1, sentinel2, sentinel3),
+		Checks:   checkOnEachNode(replkit.ReachesBothReplicas, sentinel1, sentinel2, sentinel3),
 		Pitfalls: []kit.Pitfall{{Name: "reset", Commands: append(commandOnAllNodes(sentinelResetCommand, sentinel1, sentinel2, sentinel3), kit.AtLab("wait 15s"))}},
 	})
 }
@@ -106,12 +106,12 @@ func staleSentinelsChallenge() kit.Exercise {
 			kit.At(sentinel1, "SENTINEL SENTINELS "+lab.MyMaster),
 		},
 		Commands: append(commandOnAllNodes(sentinelResetCommand, sentinel1, sentinel2),
-			sentinelkit.SetQuorum("2", sentinel1, sentinel2)...),
+			replkit.SetQuorum("2", sentinel1, sentinel2)...),
 		Checks: []kit.Check{
-			sentinelkit.ReachesQuorum(sentinel1), sentinelkit.ReachesQuorum(sentinel2),
+			replkit.ReachesQuorum(sentinel1), replkit.ReachesQuorum(sentinel2),
 			expectKnowsOneSentinel(sentinel1, sentinel2), expectKnowsOneSentinel(sentinel2, sentinel1),
 		},
-		Pitfalls: []kit.Pitfall{{Name: "lower-quorum", Commands: sentinelkit.SetQuorum("1", sentinel1, sentinel2)}},
+		Pitfalls: []kit.Pitfall{{Name: "lower-quorum", Commands: replkit.SetQuorum("1", sentinel1, sentinel2)}},
 	})
 }
 
@@ -119,7 +119,7 @@ func staleSentinelsChallenge() kit.Exercise {
 func expectKnowsOneSentinel(sentinel, other string) kit.Check {
 	return expect.That(sentinel+" knows "+other+", and no other sentinel", sentinel+" 只认识 "+other+" 这一个哨兵",
 		func(ctx context.Context, r *kit.Run) (string, error) {
-			others, err := sentinelkit.Peers(ctx, r, sentinel, "SENTINELS")
+			others, err := replkit.Peers(ctx, r, sentinel, "SENTINELS")
 			if err != nil {
 				return "", err
 			}

@@ -1,5 +1,5 @@
-// Package replkit holds the directives, actions and checks that the chapters without sentinels or clusters share. Unless a
-// function takes a node, it assumes that node-1 is the master.
+// Package replkit holds the directives, actions and checks that the lessons about replicas and sentinels share. Unless
+// a function takes a node or a name, it is about node-1, or about the master named lab.MyMaster.
 //
 //	step := kit.Step{Do: replkit.MarkLatestPSync, Checks: []kit.Check{replkit.PSyncHasMasterID()}}
 package replkit

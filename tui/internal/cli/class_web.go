@@ -17,7 +17,7 @@ import (
 	"redislab/lab/base/output"
 	"redislab/lab/say"
 	"redislab/tui/internal/class/serve"
-	"redislab/tui/internal/class/web"
+	"redislab/tui/internal/class/teacher"
 )
 
 // startWebPage starts the web page if --web asks for it, and returns the function that ends it.
@@ -38,7 +38,8 @@ func (c *classroom) startWebPage() (end func(), err error) {
 	}
 	c.webAddr = l.Addr().(*net.TCPAddr)
 	server := &http.Server{
-		Handler: web.New(c.roster, kit.Lang(c.lang), password), ReadTimeout: 30 * time.Second, WriteTimeout: 30 * time.Second,
+		Handler:     teacher.NewWebPage(c.roster, kit.Lang(c.lang), password),
+		ReadTimeout: 30 * time.Second, WriteTimeout: 30 * time.Second,
 		ErrorLog: log.New(io.Discard, "", 0), // it would write over the teacher's screen
 	}
 	go func() { _ = server.Serve(l) }() // the page itself says when it gets no answer

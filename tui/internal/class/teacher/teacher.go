@@ -1,5 +1,6 @@
 // Package teacher is the teacher's screen. It shows each student's progress and screen, who is stuck, and the class's predictions.
-// The teacher can also send messages and pause the class.
+// The teacher can also send messages and pause the class. [NewWebPage] shows the same overview, read-only, on a second
+// monitor or a phone.
 //
 //	m := teacher.New(teacher.Config{Roster: r, Theme: theme, Lang: kit.En, MaxStudents: 40, …})
 //	_, err := tea.NewProgram(m, tea.WithAltScreen()).Run()

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"redislab/exercises/kit"
+	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/lab/view/rule"
 	"redislab/tui/internal/draw/beliefs"
@@ -52,7 +52,7 @@ func formingClusterView() view.View {
 func TestBeliefsGolden(t *testing.T) {
 	for name, v := range map[string]view.View{"parted": partitionedView(), "meeting": formingClusterView(), "nothing": {}} {
 		for _, width := range []int{76, 69, 50, 36} {
-			lines := beliefs.Draw(v, golden.PlainTheme(), kit.En, width)
+			lines := beliefs.Draw(v, golden.PlainTheme(), say.En, width)
 			if i := slices.IndexFunc(lines, func(l string) bool { return widget.Width(l) > width }); i >= 0 {
 				t.Errorf("%s: wider than %d: %q, want i less than 0", name, width, lines[i])
 			}

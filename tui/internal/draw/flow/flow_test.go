@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"redislab/exercises/kit"
+	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/tui/internal/draw/flow"
 	"redislab/tui/internal/testkit/golden"
@@ -40,7 +40,7 @@ func TestDrawReplicationStreams(t *testing.T) {
 		tr.Add(v)
 	}
 	var drawn []string
-	for _, lang := range kit.Langs() {
+	for _, lang := range []say.Lang{say.En, say.Zh} {
 		for _, width := range []int{40, 76, 110} {
 			lines := flow.Draw(replicatingView(9), tr, golden.PlainTheme(), lang, width)
 			for _, l := range lines {
@@ -62,7 +62,7 @@ func TestTraceKeepsToTheClock(t *testing.T) {
 	}
 	v := replicatingView(1)
 	v.Nodes[1].State = view.StateKilled
-	got := strings.Join(flow.Draw(v, tr, golden.PlainTheme(), kit.En, 100), "\n")
+	got := strings.Join(flow.Draw(v, tr, golden.PlainTheme(), say.En, 100), "\n")
 	if strings.Contains(got, "/s") || !strings.Contains(got, "✗ killed") {
 		t.Errorf("got\n%s\nwant it not to contain %q and %q", got, "/s", "✗ killed")
 	}
@@ -76,7 +76,7 @@ func TestBytesReceivedPerLink(t *testing.T) {
 	for _, v := range []view.View{replicatingView(7), replicatingView(8), back} {
 		tr.Add(v)
 	}
-	lines := flow.Draw(back, tr, golden.PlainTheme(), kit.En, 110)
+	lines := flow.Draw(back, tr, golden.PlainTheme(), say.En, 110)
 	for i, want := range []string{"3.0 kB/s", "3.0 kB/s", " 0 B/s", " 0 B/s"} {
 		if !strings.Contains(lines[i], want) {
 			t.Errorf("%s is missing in %q", want, lines[i])
@@ -88,7 +88,7 @@ func TestUnreadNodesHaveNoPosition(t *testing.T) {
 	v := replicatingView(9)
 	v.Nodes = v.Nodes[:2]
 	v.Nodes[1].Silent, v.Nodes[1].Refusal = true, view.RefusedLogin
-	lines := flow.Draw(v, flow.TrafficHistory{}, golden.PlainTheme(), kit.En, 76)
+	lines := flow.Draw(v, flow.TrafficHistory{}, golden.PlainTheme(), say.En, 76)
 	if want := "node-2  ? NOAUTH"; lines[0] != want || strings.Contains(strings.Join(lines, "\n"), "in sync") {
 		t.Errorf("lines = %q, want only %q", lines, want)
 	}

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"redislab/exercises/kit"
+	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/tui/internal/draw/graph"
 	"redislab/tui/internal/testkit/golden"
@@ -28,10 +28,10 @@ func graphSample() graph.Writes {
 }
 
 func TestGraphGolden(t *testing.T) {
-	draw := func(lang kit.Lang, width, height int) string {
+	draw := func(lang say.Lang, width, height int) string {
 		return strings.Join(graphSample().Draw(golden.PlainTheme(), lang, width, height), "\n") + "\n"
 	}
-	golden.CompareText(t, "writes", draw(kit.En, 76, 12)+draw(kit.Zh, 60, 7)+widget.ToASCII(draw(kit.En, 76, 7)))
+	golden.CompareText(t, "writes", draw(say.En, 76, 12)+draw(say.Zh, 60, 7)+widget.ToASCII(draw(say.En, 76, 7)))
 }
 
 func TestItFitsAtAnyTime(t *testing.T) {
@@ -41,7 +41,7 @@ func TestItFitsAtAnyTime(t *testing.T) {
 		for more := range 12 {
 			const minWidth, minHeight = 30, 3 // below which nothing is drawn
 			width, height := minWidth+7*more, minHeight+more
-			lines := w.Draw(golden.PlainTheme(), kit.Zh, width, height)
+			lines := w.Draw(golden.PlainTheme(), say.Zh, width, height)
 			if len(lines) != height || slices.ContainsFunc(lines, func(l string) bool { return widget.Width(l) > width }) {
 				t.Errorf("at %d s, want %d×%d cells:\n%s", now, width, height, strings.Join(lines, "\n"))
 			}

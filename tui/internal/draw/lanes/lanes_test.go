@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"redislab/exercises/kit"
+	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/node/redis/why"
 	"redislab/tui/internal/draw/lanes"
@@ -15,7 +15,7 @@ import (
 	"redislab/tui/internal/ui/widget"
 )
 
-var lanesEnglish = kit.En
+var lanesEnglish = say.En
 
 var lanesStart = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 
@@ -152,9 +152,9 @@ func TestReasonsAreShown(t *testing.T) {
 	priority := why.Say(why.PriorityZero)
 	priority.Of = "node-2"
 	none := view.Reason{Rule: view.RuleNoReplica, Parts: []why.Phrase{why.Say(why.NoReplica), priority, why.Say(why.PeerSaysUp, "sentinel-2")}}
-	for l, want := range map[kit.Lang]string{
-		kit.En: "no replica · no replica can be promoted: node-2: its priority is 0; sentinel-2 considers it up",
-		kit.Zh: "缺少从节点 · 没有可以提升的从节点：node-2：优先级为 0；sentinel-2 认为它正常",
+	for l, want := range map[say.Lang]string{
+		say.En: "no replica · no replica can be promoted: node-2: its priority is 0; sentinel-2 considers it up",
+		say.Zh: "缺少从节点 · 没有可以提升的从节点：node-2：优先级为 0；sentinel-2 认为它正常",
 	} {
 		got := lanes.ExplainNoFailover(sentinelView(0, none), nil, golden.PlainTheme(), l, 140)[1]
 		if got != "sentinel-1  "+want {
@@ -166,7 +166,7 @@ func TestReasonsAreShown(t *testing.T) {
 // At any width, no line is too wide and every lane is there.
 func TestLanesFit(t *testing.T) {
 	long := view.Reason{Rule: view.RuleCooldown, Until: lanesStart.Add(time.Hour), Parts: []why.Phrase{why.Say(why.AttemptFailed, 1, strings.Repeat("为什么 there is no failover ", 9))}}
-	for _, lang := range []i18n.Lang{lanesEnglish, kit.Zh} {
+	for _, lang := range []i18n.Lang{lanesEnglish, say.Zh} {
 		for width := 24; width < 140; width += 5 {
 			lines := lanes.Draw(append(splitVoteFailover(), splitVoteFailover()...), sentinelView(70*time.Second), golden.PlainTheme(), lang, width)
 			if len(lines) < 17 {
@@ -193,7 +193,7 @@ func TestTimeAxis(t *testing.T) {
 		drawn = append(drawn, strings.Join(lanes.DrawAxis(f, a, v, golden.PlainTheme(), lanesEnglish, 76), "\n"), "")
 	}
 	a = a.Scroll(30)
-	drawn = append(drawn, strings.Join(lanes.DrawAxis(f, a, v, golden.PlainTheme(), kit.Zh, 76), "\n"), "")
+	drawn = append(drawn, strings.Join(lanes.DrawAxis(f, a, v, golden.PlainTheme(), say.Zh, 76), "\n"), "")
 	golden.CompareText(t, "axis", strings.Join(drawn, "\n"))
 	for range 4 {
 		a = a.ZoomOut(f, v, 76)

@@ -8,9 +8,9 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"redislab/exercises/kit"
 	"redislab/lab"
 	"redislab/lab/inproc"
+	"redislab/lab/say"
 	"redislab/node/resp"
 	"redislab/tui/internal/draw/slots"
 	"redislab/tui/internal/draw/topo"
@@ -54,14 +54,14 @@ func (u *slotsDriver) refresh() *slotsDriver {
 	return u
 }
 
-func (u *slotsDriver) text(lang kit.Lang) string {
+func (u *slotsDriver) text(lang say.Lang) string {
 	return strings.Join(u.m.View(golden.PlainTheme(), lang), "\n")
 }
 
 // compareScreen compares the pane with its golden file, at its size on a small terminal.
 func (u *slotsDriver) compareScreen(name string) {
 	u.Helper()
-	golden.CompareScreen(u.T, name, u.text(kit.En), 76, 11)
+	golden.CompareScreen(u.T, name, u.text(say.En), 76, 11)
 }
 
 // compareAllScreens compares the pane in all languages, at its sizes on a small and on a large terminal.
@@ -70,7 +70,7 @@ func (u *slotsDriver) compareAllScreens(name string) {
 	for _, size := range [][2]int{{69, 17}, {76, 11}} {
 		u.m.SetSize(size[0], size[1])
 		u.refresh()
-		for _, lang := range kit.Langs() {
+		for _, lang := range []say.Lang{say.En, say.Zh} {
 			golden.CompareScreen(u.T, fmt.Sprintf("%s-%s-%dx%d", name, lang, size[0], size[1]), u.text(lang), size[0], size[1])
 		}
 	}
@@ -79,7 +79,7 @@ func (u *slotsDriver) compareAllScreens(name string) {
 // wantLines checks that the pane has lines that begin like these. It ignores the number of spaces.
 func (u *slotsDriver) wantLines(lines ...string) {
 	u.Helper()
-	text := u.text(kit.En)
+	text := u.text(say.En)
 	for _, want := range lines {
 		found := false
 		for line := range strings.Lines(text) {
@@ -128,8 +128,8 @@ func TestSingleSlotView(t *testing.T) {
 		u.press("/", "{user:7}:a", "enter", "right").wantLines("slot 2780 node-1 keys node-1 3 · node-3 0", `{user:7}:a ● "of {user:7}:a" MOVED node-1 "of`)
 		u.press("left", "o").wantLines("slot 2780 node-1 → node-2 keys node-1 3 · node-2 0", "GET node-1 migrating node-2 importing", "new: {3au} ASK node-2 MOVED node-1 ASK → (nil)")
 		u.press("n").wantLines("slot 2780 node-1 → node-2 keys node-1 2 · node-2 1", "MGET of two TRYAGAIN MOVED node-1 TRYAGAIN")
-		if n := strings.Count(u.text(kit.En), `ASK → "of`); n != 1 {
-			u.Errorf("%d keys are reached by ASK, want 1:\n%s", n, u.text(kit.En))
+		if n := strings.Count(u.text(say.En), `ASK → "of`); n != 1 {
+			u.Errorf("%d keys are reached by ASK, want 1:\n%s", n, u.text(say.En))
 		}
 		u.press("a").wantLines("slot 2780 node-2 keys node-2 3 · node-1 0", `{user:7}:b ● "of {user:7}:b" MOVED node-2 "of`)
 		u.press("right", "o", "n", "u").wantLines("slot 2780 node-2 keys")

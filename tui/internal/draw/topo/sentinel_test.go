@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"redislab/exercises/kit"
+	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/tui/internal/draw/topo"
 	"redislab/tui/internal/testkit/golden"
@@ -28,7 +28,7 @@ func TestSentinelGolden(t *testing.T) {
 // No drawing exceeds its size, in either language. If there is room for one row per node, every node is shown.
 func TestSentinelsFit(t *testing.T) {
 	for name, v := range sentinelViews() {
-		for _, lang := range []i18n.Lang{topoEnglish, kit.Zh} {
+		for _, lang := range []i18n.Lang{topoEnglish, say.Zh} {
 			for width := 30; width < 150; width += 23 {
 				for height := 1; height < 26; height += 3 {
 					lines := topo.Draw(v, golden.PlainTheme(), lang, width, height)

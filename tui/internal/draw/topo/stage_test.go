@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"redislab/exercises/kit"
 	"redislab/lab"
+	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/tui/internal/draw/topo"
 	"redislab/tui/internal/testkit/golden"
@@ -185,7 +185,7 @@ func TestLargeClustersFold(t *testing.T) {
 		v.Nodes[size[0]-1].State = view.StateKilled
 		compareTopoGolden(t, fmt.Sprintf("cluster of %d by %d", size[0], size[1]), v, [][2]int{{78, 12}, {118, 16}})
 		for _, room := range [][2]int{{30, 3}, {56, 7}, {78, 3}, {198, 21}} {
-			lines := topo.Draw(v, golden.PlainTheme(), kit.Zh, room[0], room[1])
+			lines := topo.Draw(v, golden.PlainTheme(), say.Zh, room[0], room[1])
 			if len(lines) > room[1] || slices.ContainsFunc(lines, func(l string) bool { return widget.Width(l) > room[0] }) {
 				t.Errorf("%v does not fit into %v:\n%s", size, room, strings.Join(lines, "\n"))
 			}

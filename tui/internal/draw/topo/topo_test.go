@@ -6,14 +6,14 @@ import (
 	"testing"
 	"time"
 
-	"redislab/exercises/kit"
+	"redislab/lab/say"
 	"redislab/lab/view"
 	"redislab/tui/internal/draw/topo"
 	"redislab/tui/internal/testkit/golden"
 	"redislab/tui/internal/ui/widget"
 )
 
-var topoEnglish = kit.En
+var topoEnglish = say.En
 
 func masterView() view.NodeView {
 	return view.NodeView{ID: "node-1", Addr: "127.0.0.1:7001", Role: "master", State: view.StateUp, Offset: 1234567, Replicas: 2, Keys: 12, PID: 4242, Lag: -1}

@@ -1,6 +1,6 @@
 //go:build unix
 
-package web_test
+package teacher_test
 
 import (
 	"context"
@@ -17,7 +17,7 @@ import (
 	"redislab/lab/say"
 	"redislab/node/testkit/testset"
 	"redislab/tui/internal/class/roster/rostertest"
-	"redislab/tui/internal/class/web"
+	"redislab/tui/internal/class/teacher"
 	"redislab/tui/internal/saved/state"
 )
 
@@ -31,7 +31,7 @@ func TestInChromium(t *testing.T) {
 	r.AddLoginProblem(say.Text{En: "Rejected " + name})
 
 	var ended atomic.Bool
-	site, mux, seen := web.New(r, kit.En, "secret"), http.NewServeMux(), make(chan string, 1)
+	site, mux, seen := teacher.NewWebPage(r, kit.En, "secret"), http.NewServeMux(), make(chan string, 1)
 	ctx, stop := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer stop()
 	mux.HandleFunc("/", func(w http.ResponseWriter, req *http.Request) {

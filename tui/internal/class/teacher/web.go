@@ -1,7 +1,4 @@
-// Package web shows the overview of a class as a web page, for a second monitor or a phone. The page is read-only and needs a password.
-//
-//	err := http.Serve(listener, web.New(r, say.En, password))
-package web
+package teacher
 
 import (
 	"crypto/rand"
@@ -43,8 +40,8 @@ type site struct {
 // maxWrongPasswords is how many wrong passwords an address may try in a minute.
 const maxWrongPasswords = 10
 
-// New returns the page's handler.
-func New(r Class, lang say.Lang, password string) http.Handler {
+// NewWebPage returns the page's handler.
+func NewWebPage(r Class, lang say.Lang, password string) http.Handler {
 	needs := [...]string{roster.Stuck: "stuck", roster.Idle: "quiet", roster.Working: "working", roster.Done: "done", roster.Gone: "gone"}
 	s := &site{
 		roster: r, lang: lang, password: password,

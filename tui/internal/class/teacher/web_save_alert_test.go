@@ -1,4 +1,4 @@
-package web_test
+package teacher_test
 
 import (
 	"net/http/httptest"
@@ -8,13 +8,13 @@ import (
 	"redislab/exercises/kit"
 	"redislab/lab/say"
 	"redislab/tui/internal/class/roster/rostertest"
-	"redislab/tui/internal/class/web"
+	"redislab/tui/internal/class/teacher"
 )
 
 func TestSaveAlertIsShown(t *testing.T) {
 	r := rostertest.New()
 	r.SetAlert(say.Textf("the disk is full", "磁盘已满"))
-	site, login, page := web.New(r, kit.Zh, "secret"), httptest.NewRecorder(), httptest.NewRecorder()
+	site, login, page := teacher.NewWebPage(r, kit.Zh, "secret"), httptest.NewRecorder(), httptest.NewRecorder()
 	req := httptest.NewRequest("POST", "/", strings.NewReader("password=secret"))
 	req.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	site.ServeHTTP(login, req)

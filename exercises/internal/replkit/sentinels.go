@@ -1,8 +1,4 @@
-// Package sentinelkit holds the commands and checks that the lessons about sentinels share. Unless a function takes a
-// name, it is about the master named lab.MyMaster.
-//
-//	kit.Step{Commands: sentinelkit.SetQuorum("2", id), Checks: []kit.Check{sentinelkit.ReachesQuorum(id)}}
-package sentinelkit
+package replkit
 
 import (
 	"context"

@@ -1,4 +1,4 @@
-package web_test
+package teacher_test
 
 import (
 	"net/http"
@@ -10,14 +10,14 @@ import (
 
 	"redislab/exercises/kit"
 	"redislab/tui/internal/class/roster/rostertest"
-	"redislab/tui/internal/class/web"
+	"redislab/tui/internal/class/teacher"
 )
 
 func TestPassword(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := rostertest.New()
 		rostertest.Join(r, "anna")
-		site := web.New(r, kit.En, "secret")
+		site := teacher.NewWebPage(r, kit.En, "secret")
 		var cookie *http.Cookie
 		ask := func(method, password string, status int) {
 			t.Helper()
