@@ -30,7 +30,12 @@ HOT = golang.org/x/crypto/... github.com/yuin/gopher-lua/... github.com/zeebo/..
 	github.com/clipperhouse/... github.com/rivo/... github.com/mattn/go-runewidth redislab/node/... redislab/lab/... redislab/tui/internal/ui/widget
 # These are within HOT, but only direct or test the others.
 COLD = redislab/lab/twin/... redislab/lab/control/... redislab/lab/backend/conformance redislab/lab/internal/tests/... \
-	redislab/lab/proc redislab/node/internal/wiretest redislab/node/internal/nodetest redislab/node/engine/command/gen
+	redislab/lab redislab/lab/inproc redislab/lab/proc redislab/lab/explore redislab/lab/sweep redislab/lab/commands \
+	redislab/lab/examples redislab/lab/miniredis/... redislab/lab/internal/faults/slotproxy \
+	$(addprefix redislab/lab/internal/part/,binding clients faults launch moments reshape) \
+	$(addprefix redislab/lab/internal/clients/,adopt goredis load) \
+	redislab/node/client/cli redislab/node/internal/part/debugcmd redislab/node/internal/wiretest \
+	redislab/node/internal/nodetest redislab/node/engine/command/gen
 export CGO_ENABLED ?= 0
 ifeq ($(MAKELEVEL),0)
 inline = $(foreach p,$1,'-gcflags=$p=-dwarf=false -c=1')
@@ -69,7 +74,7 @@ TESTED = $(or $(PKG),$(PACKAGES))
 # What runs more than one goroutine on the same data. Short runs do without real Redis, in which no race can be found, and
 # take a part of the lessons, in simulated time only.
 RACE_PACKAGES = ./exercises/... ./node/internal/wiretest ./node/io/host ./node/io/link ./node/io/transport ./node/engine/persist ./lab/... \
-	./tui/internal/lesson/session ./tui/internal/lesson/headless ./tui/internal/class/roster ./tui/internal/class/web ./tui/internal/lesson/savedtest ./tui/internal/lesson/assertions
+	./tui/internal/lesson/session ./tui/internal/lesson/headless ./tui/internal/class/roster ./tui/internal/class/teacher ./tui/internal/lesson/savedtest ./tui/internal/lesson/assertions
 # The sample leaves out what only computes or plays more of the same on those nodes, such as evidence, twin and the lessons.
 RACE_SAMPLE = $(filter ./node/%,$(RACE_PACKAGES)) ./lab/inproc ./lab ./exercises/kit \
 	./lab/internal/part/clients ./lab/internal/part/faults ./lab/internal/part/fleet ./lab/internal/part/moments \
