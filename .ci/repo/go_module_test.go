@@ -77,7 +77,7 @@ func shopFiles() map[string]string {
 // TestUseItFromYourModule runs the README's code blocks about modules as they are written. They get a clone of their own, and
 // a folder stands in for the git server.
 func TestUseItFromYourModule(t *testing.T) {
-	testset.Release.Only(t) // it compiles the lab and the server again
+	testset.All.Only(t) // it compiles the lab and the server again
 	blocks := codeBlocks(t, "lab/README.md", "Use it from your module")
 	if len(blocks) != 2 {
 		t.Fatalf("%d code blocks, want a test and the steps", len(blocks))
