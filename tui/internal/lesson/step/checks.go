@@ -137,7 +137,7 @@ func (p Progress) apply(m *Machine) {
 		m.reviseResult(*p.Revised)
 	case p.Step != m.Current().Name || !m.checks.isRunning && m.work == NoWork:
 	case p.Kind == kit.Awaiting && next < len(st.results):
-		st.results[next] = st.results[next].WithAttempt(p.Progress.Seen, p.Progress.Trace)
+		st.results[next] = st.results[next].WithAttempt(p.Seen, p.Trace)
 	case p.Kind == kit.Awaiting:
 		st.checkProgress = kit.T(assertions.ClipSeen(p.SeenIn(kit.En)), assertions.ClipSeen(p.SeenIn(kit.Zh)))
 	case p.Result != nil:

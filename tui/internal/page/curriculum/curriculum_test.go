@@ -73,18 +73,18 @@ func curriculumChapters() []course.Chapter {
 }
 
 func newCurriculum(w, h int, lang kit.Lang) (*curriculum.Model, *page.Common, *fakeProgress) {
-	return newCurriculumOf(curriculumChapters(), w, h, lang)
+	return newCurriculumOf(curriculumChapters(), w, h, lang, "single/password")
 }
 
 func newCurriculumOf(
-	chapters []course.Chapter, w, h int, lang kit.Lang,
+	chapters []course.Chapter, w, h int, lang kit.Lang, unavailable ...string,
 ) (*curriculum.Model, *page.Common, *fakeProgress) {
 	c := page.NewCommon(golden.PlainTheme(), lang)
 	c.SetSize(w, h)
 	c.Backend = "inproc"
 	l := &fakeProgress{finished: map[string]bool{"single/first watch": true}, passed: map[string]bool{"single/first watch write": true, "single/first watch read": true, "replication/l1 watch one": true}}
 	m := curriculum.New(c, chapters, l, func(ex course.Lesson) string {
-		if ex.ID == "single/password" {
+		if slices.Contains(unavailable, ex.ID) {
 			return fmt.Sprintf(i18n.UnavailableOnBackend.In(c.Lang), c.Backend, i18n.CapabilityTexts[backend.CanPause].In(c.Lang))
 		}
 		return ""
@@ -149,9 +149,15 @@ func TestRecordScreens(t *testing.T) {
 	all := exercises.ChapterSummaries()
 	lesson := all[0].Lessons[0]
 	challenge := all[len(all)-1].Lessons[0]
+	var withNeeds []string
+	for _, ex := range exercises.All() {
+		if len(ex.Needs) > 0 {
+			withNeeds = append(withNeeds, ex.ID)
+		}
+	}
 	for _, size := range [][2]int{{80, 24}, {100, 32}, {160, 45}} {
 		for _, lang := range kit.Langs() {
-			m, _, l := newCurriculumOf(all, size[0], size[1], lang)
+			m, _, l := newCurriculumOf(all, size[0], size[1], lang, withNeeds...)
 			l.finished = map[string]bool{lesson.ID + " watch": true, challenge.ID + " do": true}
 			l.passed = map[string]bool{challenge.ID + " do " + challenge.Steps[0].Name: true}
 			for _, st := range lesson.Steps {
