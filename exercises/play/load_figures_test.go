@@ -255,13 +255,15 @@ func TestFiguresMatchIndependentCount(t *testing.T) {
 	const breakages = 5 // of each topology
 	for seed, name := range []string{"sentinel:3,2", "cluster:3,1", "sentinel:3,1", "cluster:4,1"} {
 		t.Run(name, func(t *testing.T) {
-			inproc.Bubble(t, func(t *testing.T) {
+			// A cluster client asks a random node for the slot map. Each time that it picks a paused one, its outage
+			// lasts a second longer. So that choice needs a seed too.
+			inproc.Repeat(t, uint64(seed)+1, func(t *testing.T, b *inproc.Backend) {
 				kind, _, _ := strings.Cut(name, ":")
 				topology, err := lab.ParseTopology(name + strings.TrimPrefix(play.WithShortTimeout(kind), kind))
 				if err != nil {
 					t.Fatal(err)
 				}
-				r := kit.New(play.On(topology, lab.Scenario{}), inproc.Sim(inproc.Seed(uint64(seed)+1)), kit.Do, kit.En)
+				r := kit.New(play.On(topology, lab.Scenario{}), b, kit.Do, kit.En)
 				if err := r.Start(t.Context()); err != nil {
 					t.Fatal(err)
 				}
