@@ -261,7 +261,10 @@ var statusFieldPattern = regexp.MustCompile(`^((rdb|aof)_last_\w+_status|master_
 
 // isStatusField reports whether a field of INFO has a word such as ok or down.
 func isStatusField(name string) bool {
-	return name == "cluster_state" || strings.HasSuffix(name, "_status") && statusFieldPattern.MatchString(name)
+	if name == "cluster_state" {
+		return true
+	}
+	return strings.HasSuffix(name, "_status") && statusFieldPattern.MatchString(name)
 }
 
 // largeClientPattern matches a line of CLIENT LIST with a megabyte or more of unsent replies.
